@@ -5,15 +5,15 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Space that a member keeps from others while its disk has enough, and gives up in pieces when
-/// something else has filled the disk: the member's vote, its log and a start then find room,
-/// though it takes no writes of clients any more.
+/// A file that reserves disk space for emergencies. When something else has filled the disk, the
+/// member releases the file piece by piece, so that it can still write its vote and its log and can
+/// start, although it refuses client writes.
 ///
-/// What fills the disk may go on and take each piece that is given up. So half of them are kept
-/// until the member is about to write. Any thread.
+/// Whatever fills the disk may also take each released piece. So half of the pieces are released
+/// only immediately before a write. Thread-safe.
 public final class Ballast {
 
-    /// For a new segment of the log, and what a start writes.
+    /// Enough for a new log segment and the writes of a start.
     static final long PIECE_BYTES = 8 << 20;
 
     private static final long BYTES_MAX = 8 * PIECE_BYTES;
@@ -23,23 +23,24 @@ public final class Ballast {
     private final Path file;
     private final long bytes;
 
-    /// @param reserveBytes what must be free for writes of clients; the ballast is an eighth of it
-    ///   at most
+    /// @param reserveBytes the free space that client writes require; the ballast is at most an
+    ///   eighth of it
     public Ballast(Path directory, long reserveBytes) {
         this.file = directory.resolve("ballast");
         this.bytes = Math.min(BYTES_MAX, reserveBytes / 8 / PIECE_BYTES * PIECE_BYTES);
     }
 
-    /// Gives up a piece if less than half of one is free, but none of the last half of them.
+    /// Releases a piece if less than half a piece is free, but keeps the last half of the pieces.
     ///
-    /// @return whether there was one to give
-    public synchronized boolean giveUpSpare(long freeBytes) throws IOException {
+    /// @return whether a piece was released
+    public synchronized boolean releaseSpare(long freeBytes) throws IOException {
         long kept = bytes / PIECE_BYTES / 2 * PIECE_BYTES;
-        return Files.exists(file) && Files.size(file) > kept && giveUp(freeBytes);
+        return Files.exists(file) && Files.size(file) > kept && release(freeBytes);
     }
 
-    /// The same down to the last piece, for what is written right afterwards.
-    public synchronized boolean giveUp(long freeBytes) throws IOException {
+    /// Like [#releaseSpare], but may release the last piece too. Call it immediately before a
+    /// write.
+    public synchronized boolean release(long freeBytes) throws IOException {
         if (freeBytes >= PIECE_BYTES / 2 || !Files.exists(file)) {
             return false;
         }
@@ -54,9 +55,8 @@ public final class Ballast {
         return true;
     }
 
-    /// Takes a little more, up to the full size. Written, as a file with a hole takes no space.
-    ///
-    /// @param freeBytes beside which it must leave the reserve
+    /// Grows the file by one step, if twice the reserve stays free. It writes zeros, because a
+    /// sparse file reserves nothing.
     public synchronized void grow(long freeBytes, long reserveBytes) throws IOException {
         long size = Files.exists(file) ? Files.size(file) : 0;
         if (size >= bytes || freeBytes - ZEROS.length < 2 * reserveBytes) {

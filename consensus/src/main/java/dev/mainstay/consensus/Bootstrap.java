@@ -8,21 +8,21 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/// The permission to start on an empty disk, as the file `bootstrap` in the data directory.
+/// The permission to start on an empty disk, stored as the file `bootstrap` in the data directory.
 ///
-/// Permission to format must not come from the disk that can be lost, or a volume that was not
-/// mounted would make a voter without memory. So only the command that forms a group, joins one or
-/// replaces a member writes this file, and the first start uses it up ([Identity#claim]).
+/// An empty disk alone must never count as permission: an unmounted volume would then create a
+/// voter that has forgotten its votes. So only the commands that form a group, join one or replace
+/// a member write this file, and the first start consumes it ([Identity#claim]).
 ///
-/// @param voters the founding voters, this member among them; empty for a member that joins a group
+/// @param voters the founding voters, including this member; empty for a member that joins a group
 ///   and waits to be added
 public record Bootstrap(MemberId member, long group, List<Member> voters) {
 
     static final String FILE = "bootstrap";
 
-    /// What it is called once it is used up: whom a member looks for until it has applied a
-    /// configuration.
-    static final String USED_UP = "founders";
+    /// The file's name after the first start. It then lists the members to contact until a
+    /// configuration has been applied.
+    static final String FOUNDERS = "founders";
 
     public Bootstrap {
         voters = List.copyOf(voters);
@@ -31,7 +31,7 @@ public record Bootstrap(MemberId member, long group, List<Member> voters) {
         }
     }
 
-    /// Leaves the permission in `directory`, which is created if need be. Durable on return.
+    /// Writes the file durably into `directory`, creating the directory if needed.
     public void write(Path directory) throws IOException {
         Files.createDirectories(directory);
         var lines = new ArrayList<String>();

@@ -3,13 +3,13 @@ package dev.mainstay.consensus;
 import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
-/// This member cannot be started; the message is the one line that an operator reads before the
-/// process ends.
+/// Thrown when this member cannot start. The message is the last line that the operator sees before
+/// the process exits.
 public final class CannotStartException extends Exception {
 
     @Serial private static final long serialVersionUID = 1;
 
-    /// What is left to do about a member whose disk has lost something: the end of a message.
+    /// The advice that ends a message about lost data.
     public static final String REPLACE = "replace this member (mainstay cluster replace)";
 
     public CannotStartException(String message) {

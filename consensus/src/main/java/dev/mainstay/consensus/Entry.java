@@ -3,8 +3,8 @@ package dev.mainstay.consensus;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// One committed entry of the log: the commands that travelled together, and the leader's clock
-/// (microseconds since 1970) when they left. The buffers are read-only and may be read at any time.
+/// One committed log entry: a batch of commands, and the leader's clock (microseconds since 1970)
+/// when it built the entry. The buffers are read-only and stay valid.
 public record Entry(LogPosition at, long leaderMicros, List<ByteBuffer> commands) {
 
     public Entry {

@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The bytes of an entry: version (1), leader's micros (8), count (4), then each command with its
-/// length (4) before it. All numbers big endian. Frozen: entries outlive the program.
+/// Encodes an entry: version (1 byte), the leader's micros (8), count (4), then each command
+/// preceded by its length (4). All numbers are big-endian. The format is frozen, because entries
+/// outlive the build that wrote them.
 public final class EntryCodec {
 
     static final byte VERSION = 1;
@@ -27,9 +28,9 @@ public final class EntryCodec {
         return buffer.array();
     }
 
-    /// Takes an entry apart. The commands are views of `bytes`, nothing is copied.
+    /// Decodes an entry without copying: the commands are views of `bytes`.
     ///
-    /// @throws IllegalArgumentException when these are not the bytes of an entry
+    /// @throws IllegalArgumentException if the bytes are not an entry
     public static Entry decode(LogPosition at, ByteBuffer bytes) {
         var buffer = bytes.asReadOnlyBuffer();
         if (buffer.remaining() < HEADER_BYTES) {

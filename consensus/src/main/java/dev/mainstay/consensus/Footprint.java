@@ -1,16 +1,18 @@
 package dev.mainstay.consensus;
 
-/// What a command does to the space on disk. The less is left of the reserve, the fewer are taken.
+/// How a command affects disk space. As the disk reserve shrinks, the leader accepts fewer of these
+/// kinds.
 public enum Footprint {
-    /// Adds something. Not taken once the reserve is touched.
+    /// Adds data. Refused as soon as less than the reserve is free.
     GROWS(1),
 
-    /// Adds something now, and lets more go later: deleted values are kept as history for a while.
-    /// Taken until half of the reserve is used, so that there is room to let that history go.
+    /// Takes space now and frees more later, because deleted values stay in the history for a
+    /// while. Accepted until half of the reserve is used, which leaves room to collect that
+    /// history.
     DELETES(2),
 
-    /// Lets something go, and takes next to nothing itself. The last eighth of the reserve is for
-    /// the log and the vote.
+    /// Frees space and takes almost none. Accepted until only an eighth of the reserve is left,
+    /// which is kept for the log and the vote.
     FREES(8);
 
     private final int share;

@@ -20,21 +20,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Puts waiting commands into entries, one platform thread of its own; [#propose] may be called
+/// Batches proposed commands into log entries, on its own platform thread. [#propose] may be called
 /// from any thread and never blocks.
 ///
-/// An entry costs the same whatever it carries, and with many clients that cost decides how much a
-/// machine can do. So few large entries are better than many small ones: the thread waits until as
-/// many commands have gathered as the last entry carried. It goes on with fewer once nothing is in
-/// flight and no answered client has come back for a moment, and after 5 ms in any case, so that
-/// distant members see the next entry before the last one is through. A lone command waits for
-/// nobody, and a batch is as large as the load makes it.
+/// An entry costs about the same whatever it carries, and under load that cost limits throughput.
+/// So the thread waits until as many commands are queued as the last entry carried. It sends fewer
+/// when nothing is in flight and no command has arrived for a moment, and after 5 ms in any case,
+/// so that entries are pipelined to distant members. A single client never waits, and batches grow
+/// with the load.
 ///
-/// - Commands enter the log in the order in which they were queued: one thread, and an append that
-///   returns only once the entry has its place. Within an entry those of [#proposeEarly] come
-///   first.
-/// - Fates in flight are independent: an entry may be lost and its successor committed.
-/// - Every command's `lost` is called at most once, and not at all when it was applied.
+/// - Commands enter the log in queue order, because one thread appends and each append returns only
+///   when the entry has its index. Within an entry, the commands of [#proposeEarly] come first.
+/// - Entries in flight succeed or fail independently: one may be lost and its successor committed.
+/// - A command's `lost` callback runs at most once, and never for a command that was seen to be
+///   applied.
 public final class GroupCommit implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupCommit.class);
@@ -42,17 +41,16 @@ public final class GroupCommit implements AutoCloseable {
     public static final int COMMANDS_MAX = 256;
     public static final int BATCH_BYTES_MAX = 1 << 20;
 
-    /// A command larger than this would not fit into an entry; who proposes has to know. It holds
-    /// the largest request that etcd's users allow, 10 MiB.
+    /// The largest command that fits into an entry; proposers must respect it. It holds the largest
+    /// request that etcd's users allow, 10 MiB.
     public static final int COMMAND_BYTES_MAX = 11 << 20;
 
-    /// So many entries are under way at a time. With two the processors have nothing to do now and
-    /// then.
+    /// The most entries in flight at a time. With only two, the processors would sometimes idle.
     public static final int WINDOW = 4;
 
     private static final long GATHER_NANOS_MAX = 5_000_000;
 
-    /// How long after the last one another client that was answered may take to come back.
+    /// How long to wait for the next command of a client that has just received its response.
     private static final long RETURN_NANOS_MAX = 1_000_000;
 
     private static final int WAITING_MAX = 1 << 16;
@@ -60,25 +58,26 @@ public final class GroupCommit implements AutoCloseable {
     private static final long ANY_TERM = -1;
     private static final long CLOSE_MILLIS_MAX = 2_000;
 
-    /// Where entries go.
+    /// The log that entries are appended to.
     public interface Appender {
 
-        /// Why an entry would be refused now, or null.
+        /// Returns why an entry would be refused now, or null.
         @Nullable Refused refusal(Footprint footprint);
 
         long term();
 
-        /// Appends an entry. Returns once it has its place in the log, or was refused.
-        void append(byte[] entry, Fate fate);
+        /// Appends an entry. Returns when the entry has its index in the log, or was refused.
+        void append(byte[] entry, EntryCallback callback);
     }
 
-    /// Hears once what became of an entry, on any thread.
-    public interface Fate {
+    /// Follows one entry through the log. Called on any thread, at most once per event.
+    public interface EntryCallback {
 
-        /// The entry has its place in the log. Only a change of leader can still lose it.
+        /// Reports that the entry is in the leader's log. Only a change of leader can still lose
+        /// it.
         default void placed() {}
 
-        /// A majority has the entry, and all before it are applied: it is next.
+        /// Reports that a majority has the entry, and that it is applied next.
         default void committed() {}
 
         void applied();
@@ -86,7 +85,7 @@ public final class GroupCommit implements AutoCloseable {
         void lost(ProposalFailure lost);
     }
 
-    /// Counts since the start, and what is waiting now.
+    /// The current queue, and totals since the start.
     public record Counts(
             int waiting,
             long waitingBytes,
@@ -95,9 +94,11 @@ public final class GroupCommit implements AutoCloseable {
             long commands,
             int batchMax) {}
 
-    /// @param placed null if nobody wants to hear it
+    /// A queued command.
+    ///
+    /// @param placed runs when the command is in the log, or null
     /// @param since when it was proposed, by [System#nanoTime]
-    private record Waiting(
+    private record QueuedCommand(
             long term,
             Footprint footprint,
             byte[] command,
@@ -115,7 +116,7 @@ public final class GroupCommit implements AutoCloseable {
     private final RecentTimes quorumTimes = new RecentTimes();
     private final Thread thread;
 
-    /// Written by the proposer's thread, read by whoever counts.
+    /// Written by the proposer thread, read by [#counts].
     private volatile int batchMax;
 
     /// How many commands the last entry carried. Proposer's thread only.
@@ -124,11 +125,11 @@ public final class GroupCommit implements AutoCloseable {
     /// Guards the fields below it.
     private final ReentrantLock lock = new ReentrantLock();
 
-    private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
+    private final ArrayDeque<QueuedCommand> queue = new ArrayDeque<>();
     private long queueBytes;
     private boolean isClosed;
 
-    /// How many have to wait before the thread is woken.
+    /// The queue length at which the proposer thread is woken.
     private int wanted = 1;
 
     private final Condition arrived = lock.newCondition();
@@ -146,26 +147,26 @@ public final class GroupCommit implements AutoCloseable {
 
     /// See [ReplicatedLog#propose].
     public void propose(byte[] command, Footprint footprint, Consumer<ProposalFailure> lost) {
-        enqueue(new Waiting(ANY_TERM, footprint, command, null, lost, System.nanoTime()));
+        enqueue(new QueuedCommand(ANY_TERM, footprint, command, null, lost, System.nanoTime()));
     }
 
     /// See [ReplicatedLog#proposeEarly].
     public void proposeEarly(
             byte[] command, Footprint footprint, Runnable placed, Consumer<ProposalFailure> lost) {
-        enqueue(new Waiting(ANY_TERM, footprint, command, placed, lost, System.nanoTime()));
+        enqueue(new QueuedCommand(ANY_TERM, footprint, command, placed, lost, System.nanoTime()));
     }
 
-    /// See [ReplicatedLog#proposeIn]. The term is compared here and before the entry is built; a
-    /// change after that is for the command itself to notice when it is applied.
+    /// See [ReplicatedLog#proposeIn]. The term is checked here and again when the entry is built.
+    /// The command itself must detect a later change when it is applied.
     public void proposeIn(
             long term, byte[] command, Footprint footprint, Consumer<ProposalFailure> lost) {
-        enqueue(new Waiting(term, footprint, command, null, lost, System.nanoTime()));
+        enqueue(new QueuedCommand(term, footprint, command, null, lost, System.nanoTime()));
     }
 
-    private void enqueue(Waiting waiting) {
+    private void enqueue(QueuedCommand waiting) {
         if (waiting.command.length > COMMAND_BYTES_MAX) {
-            // Its sender may count other bytes than the log does.
-            tell(waiting, new Refused(Reason.TOO_LARGE, null));
+            // The sender's size check may count differently from the log's.
+            reportFailure(waiting, new Refused(Reason.TOO_LARGE, null));
             return;
         }
         var refused = refusal(waiting);
@@ -173,11 +174,11 @@ public final class GroupCommit implements AutoCloseable {
             refused = offer(waiting);
         }
         if (refused != null) {
-            tell(waiting, refused);
+            reportFailure(waiting, refused);
         }
     }
 
-    private @Nullable Refused refusal(Waiting waiting) {
+    private @Nullable Refused refusal(QueuedCommand waiting) {
         var refused = appender.refusal(waiting.footprint);
         if (refused == null && waiting.term != ANY_TERM && waiting.term != appender.term()) {
             return new Refused(Reason.NOT_LEADER, null);
@@ -185,7 +186,7 @@ public final class GroupCommit implements AutoCloseable {
         return refused;
     }
 
-    private @Nullable Refused offer(Waiting waiting) {
+    private @Nullable Refused offer(QueuedCommand waiting) {
         lock.lock();
         try {
             if (isClosed) {
@@ -218,7 +219,7 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    /// False when closed.
+    /// Waits for a command. Returns false when closed.
     private boolean awaitCommand() throws InterruptedException {
         lock.lock();
         try {
@@ -231,7 +232,7 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    /// Lets commands gather until as many wait as the last entry carried, or nobody else comes.
+    /// Waits until as many commands are queued as the last entry carried, or no more arrive.
     private void gather() throws InterruptedException {
         lock.lock();
         try {
@@ -253,8 +254,8 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    private List<Waiting> drain() {
-        var batch = new ArrayList<Waiting>();
+    private List<QueuedCommand> drain() {
+        var batch = new ArrayList<QueuedCommand>();
         long bytes = 0;
         lock.lock();
         try {
@@ -272,13 +273,13 @@ public final class GroupCommit implements AutoCloseable {
         return batch;
     }
 
-    private void send(List<Waiting> drained) {
-        var batch = new ArrayList<Waiting>(drained.size());
+    private void send(List<QueuedCommand> drained) {
+        var batch = new ArrayList<QueuedCommand>(drained.size());
         int early = 0;
         for (var waiting : drained) {
             var refused = refusal(waiting);
             if (refused != null) {
-                tell(waiting, refused);
+                reportFailure(waiting, refused);
             } else if (waiting.placed != null) {
                 batch.add(early, waiting);
                 early++;
@@ -298,14 +299,14 @@ public final class GroupCommit implements AutoCloseable {
         carried = batch.size();
         appender.append(
                 EntryCodec.encode(
-                        micros.getAsLong(), batch.stream().map(Waiting::command).toList()),
+                        micros.getAsLong(), batch.stream().map(QueuedCommand::command).toList()),
                 flying);
         if (flying.isPlaced) {
-            batch.subList(0, early).forEach(GroupCommit::tellPlaced);
+            batch.subList(0, early).forEach(GroupCommit::reportPlaced);
         }
     }
 
-    private static void tellPlaced(Waiting waiting) {
+    private static void reportPlaced(QueuedCommand waiting) {
         try {
             if (waiting.placed != null) {
                 waiting.placed.run();
@@ -324,8 +325,9 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    /// A caller that throws must not end the thread that serves all of them.
-    private static void tell(Waiting waiting, ProposalFailure lost) {
+    /// Runs a command's `lost` callback. An exception in it must not end the thread that serves all
+    /// proposers.
+    private static void reportFailure(QueuedCommand waiting, ProposalFailure lost) {
         try {
             waiting.lost.accept(lost);
         } catch (RuntimeException e) {
@@ -333,16 +335,16 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    /// Gives up on what is in flight: nobody will hear of it any more.
+    /// Reports all entries in flight as unknown, because their results will never arrive.
     public void abandon(Reason reason) {
         for (var flying : inFlight) {
             flying.lost(new Unknown(reason));
         }
     }
 
-    /// Refuses what waits and everything that comes. What is in flight goes on.
-    public void shut() {
-        List<Waiting> left;
+    /// Refuses all queued and future commands. Entries in flight continue.
+    public void stopAccepting() {
+        List<QueuedCommand> left;
         lock.lock();
         try {
             isClosed = true;
@@ -354,14 +356,14 @@ public final class GroupCommit implements AutoCloseable {
             lock.unlock();
         }
         for (var waiting : left) {
-            tell(waiting, new Refused(Reason.SHUTTING_DOWN, null));
+            reportFailure(waiting, new Refused(Reason.SHUTTING_DOWN, null));
         }
     }
 
-    /// Ends the thread. Whatever is still in flight is unknown.
+    /// Stops the thread, and reports the entries still in flight as unknown.
     @Override
     public void close() {
-        shut();
+        stopAccepting();
         abandon(Reason.SHUTTING_DOWN);
         try {
             thread.join(CLOSE_MILLIS_MAX);
@@ -386,26 +388,26 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    /// Adds how long entries took: `proposals.append` from the proposal of their oldest command to
-    /// [Fate#placed], `proposals.quorum` from there to [Fate#committed].
+    /// Adds latency metrics: `proposals.append` from the proposal of an entry's oldest command to
+    /// [EntryCallback#placed], and `proposals.quorum` from there to [EntryCallback#committed].
     public void collectTimes(Map<String, Double> into) {
         appendTimes.collect("proposals.append", into);
         quorumTimes.collect("proposals.quorum", into);
     }
 
-    /// One entry on its way.
-    private final class InFlight implements Fate {
+    /// One entry in flight.
+    private final class InFlight implements EntryCallback {
 
-        private final List<Waiting> batch;
+        private final List<QueuedCommand> batch;
         private final AtomicBoolean isSettled = new AtomicBoolean();
 
-        /// Volatile: whatever thread appends it sets it.
+        /// Written by the thread that appends the entry.
         private volatile boolean isPlaced;
 
-        /// When its present step began. Volatile: whatever thread appends it sets it.
+        /// When the current phase began. Written by the thread that appends the entry.
         private volatile long since;
 
-        InFlight(List<Waiting> batch, long since) {
+        InFlight(List<QueuedCommand> batch, long since) {
             this.batch = batch;
             this.since = since;
         }
@@ -432,7 +434,7 @@ public final class GroupCommit implements AutoCloseable {
         public void lost(ProposalFailure lost) {
             if (settle()) {
                 for (var waiting : batch) {
-                    tell(waiting, lost);
+                    reportFailure(waiting, lost);
                 }
             }
         }

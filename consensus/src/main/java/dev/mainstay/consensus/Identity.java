@@ -11,16 +11,17 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 
-/// Who this data directory is, as the file `identity` beside the log.
+/// The member and group that a data directory belongs to, stored as the file `identity` beside the
+/// log.
 ///
-/// A member that forgot its votes must never come back under its old name: the read index and every
-/// election rest on that. The file, the log and the state therefore vouch for each other: an
-/// identity without its log, or a state with another disk id, does not start.
+/// A member that has forgotten its votes must never return under its old id, because elections and
+/// the read index rely on those votes. So the file, the log and the state are checked against each
+/// other: a member does not start without its log, or with a state that has another disk id.
 public final class Identity {
 
     private static final String FILE = "identity";
 
-    /// There once the group has removed the member; what it says is for people.
+    /// This file exists once the group has removed the member. Its text is for the operator.
     private static final String REMOVED = "removed";
 
     /// "Mainstay" in ASCII: the upper half of every group's UUID.
@@ -42,8 +43,8 @@ public final class Identity {
         this.isNew = isNew;
     }
 
-    /// Reads who this directory is, or turns its `bootstrap` into an identity. Called before
-    /// anything else is opened.
+    /// Reads the directory's identity, or creates one from its `bootstrap` file. Call this before
+    /// opening anything else.
     public static Identity claim(Path directory) throws CannotStartException {
         try {
             return read(directory);
@@ -52,7 +53,8 @@ public final class Identity {
         }
     }
 
-    /// The group to which a member belongs that has begun in this directory.
+    /// Returns the group of the member in this directory, or nothing if no member has completed its
+    /// first start there.
     public static OptionalLong groupOf(Path directory) throws IOException {
         var file = directory.resolve(FILE);
         if (!Files.exists(file) || Files.exists(directory.resolve(Bootstrap.FILE))) {
@@ -95,7 +97,7 @@ public final class Identity {
         }
         var bootstrap = Bootstrap.read(permission);
         if (Files.exists(file)) {
-            // The first start was cut off before it used the permission up.
+            // The first start was interrupted before it consumed the bootstrap file.
             var known = load(directory, file, bootstrap.voters(), true);
             if (!known.member.equals(bootstrap.member()) || known.group != bootstrap.group()) {
                 throw new CannotStartException(
@@ -117,7 +119,7 @@ public final class Identity {
     }
 
     private static List<Member> founders(Path directory) throws IOException, CannotStartException {
-        var usedUp = directory.resolve(Bootstrap.USED_UP);
+        var usedUp = directory.resolve(Bootstrap.FOUNDERS);
         return Files.exists(usedUp) ? Bootstrap.read(usedUp).voters() : List.of();
     }
 
@@ -143,7 +145,7 @@ public final class Identity {
                 .formatted(member, hex.toHexDigits(group), hex.toHexDigits(diskId));
     }
 
-    /// Compares with the disk id that the state recorded; a new member's state has none yet.
+    /// Checks the disk id that the state has recorded. A new member's state has none yet.
     public void checkDisk(OptionalLong recorded) throws CannotStartException {
         if (recorded.isEmpty() && isNew) {
             return;
@@ -164,44 +166,44 @@ public final class Identity {
         }
     }
 
-    /// The log exists now, and what leads to it is synced ([#logDirectories]): the permission to
-    /// format is used up. Called before the first vote.
-    public void settle() throws IOException {
+    /// Consumes the bootstrap file. Call this after the log exists and [#logDirectories] are
+    /// synced, and before the first vote.
+    public void consumeBootstrap() throws IOException {
         var permission = directory.resolve(Bootstrap.FILE);
         if (Files.exists(permission)) {
             Files.move(
                     permission,
-                    directory.resolve(Bootstrap.USED_UP),
+                    directory.resolve(Bootstrap.FOUNDERS),
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
             DurableFiles.syncDirectory(directory);
         }
     }
 
-    /// Whether the group has removed the member whose data this is.
+    /// Returns whether the group has removed the member that owns this directory.
     public static boolean isRemoved(Path directory) {
         return Files.exists(directory.resolve(REMOVED));
     }
 
-    /// The group has removed this member: the directory does not start again. Without this it would
-    /// wait to be added for ever, as nobody sends it anything any more.
+    /// Records that the group has removed this member, so that the directory never starts again.
+    /// Otherwise the member would wait for ever to be added, since nobody contacts it any more.
     public void retire() throws IOException {
         var why = member + " was removed from its group";
         DurableFiles.replace(directory.resolve(REMOVED), why.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Where the log of this member's group lies.
+    /// Returns the directory of this group's log.
     public Path logDirectory() {
         return raftDirectory().resolve(groupUuid().toString());
     }
 
-    /// Where its newest part and its vote are.
+    /// Returns the directory with the log segments and the vote.
     public Path currentDirectory() {
         return logDirectory().resolve("current");
     }
 
-    /// Every directory that holds a name on the way to the log, the lowest first: each is to be
-    /// synced before a new log counts as there.
+    /// Returns the directories on the path to the log, innermost first. All must be synced before a
+    /// new log is durable.
     public List<Path> logDirectories() {
         return List.of(currentDirectory(), logDirectory(), raftDirectory(), directory);
     }
@@ -230,17 +232,18 @@ public final class Identity {
         return group;
     }
 
-    /// A random number that this data directory got when it was first used. The state keeps it too.
+    /// Returns the random id that this data directory got at its first use. The state records it
+    /// too.
     public long diskId() {
         return diskId;
     }
 
-    /// The first voters; empty for a member that joins, or that has a log already.
+    /// Returns the group's first voters, or an empty list for a member that joined later.
     public List<Member> founders() {
         return founders;
     }
 
-    /// This is the first start: the state may still be without a disk id.
+    /// Returns whether this is the first start, at which the state may have no disk id yet.
     public boolean isNew() {
         return isNew;
     }

@@ -6,37 +6,39 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
-/// Looks after something every so often while there is something to look after, and costs nothing
-/// else: a timer that sleeps until it is woken. [#wake] from any thread, the looks on the timer's.
+/// Runs a periodic task only while there is work, so that an idle member has no timer wake-ups. Any
+/// thread may call [#wake]; the task runs on the timer's thread.
 public final class IdleAwareTimer {
 
     private final ScheduledExecutorService timer;
     private final long nanos;
-    private final BooleanSupplier look;
+    private final BooleanSupplier task;
     private final AtomicBoolean isAwake = new AtomicBoolean();
 
-    /// @param look does what is due; whether it wants to look again. Must not throw.
-    public IdleAwareTimer(ScheduledExecutorService timer, long millis, BooleanSupplier look) {
+    /// @param task does the due work and returns whether to run again; must not throw
+    public IdleAwareTimer(ScheduledExecutorService timer, long millis, BooleanSupplier task) {
         this.timer = timer;
         this.nanos = TimeUnit.MILLISECONDS.toNanos(millis);
-        this.look = look;
+        this.task = task;
     }
 
-    /// There is something to look after: called after it can be seen. Cheap when awake.
+    /// Schedules the task unless it is scheduled already. Call this after the work is visible to
+    /// the task.
     public void wake() {
         if (!isAwake.get() && isAwake.compareAndSet(false, true)) {
             try {
-                var _ = timer.schedule(this::beat, nanos, TimeUnit.NANOSECONDS);
+                var _ = timer.schedule(this::runTask, nanos, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException _) {
-                // The timer was shut down: its owner ends whatever waits.
+                // The timer was shut down, and its owner cancels the pending work.
             }
         }
     }
 
-    /// Asleep before it looks: whoever comes after the look finds it asleep, and wakes it.
-    private void beat() {
+    /// Clears the flag before running the task, so that work which arrives after the task's check
+    /// schedules another run.
+    private void runTask() {
         isAwake.set(false);
-        if (look.getAsBoolean()) {
+        if (task.getAsBoolean()) {
             wake();
         }
     }

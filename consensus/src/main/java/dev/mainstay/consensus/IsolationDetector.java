@@ -13,43 +13,44 @@ import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out that a leader has been cut off, so that its clients need not wait for their timeouts.
-/// No safety rests on it: such a leader can neither commit nor prove a read.
+/// Detects that this leader is cut off from the majority, so that clients fail fast instead of
+/// timing out. Safety does not depend on it: such a leader can neither commit nor confirm a read.
 ///
-/// Raft's silence alone is not enough, since followers may be slow and this process may have stood
-/// still. So from half the election timeout on they are also asked for their terms.
+/// Missing Raft responses are not enough evidence, since followers may be slow or this process may
+/// have been paused. So after half an election timeout the detector also probes the followers for
+/// their terms.
 public final class IsolationDetector implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(IsolationDetector.class);
 
-    /// In an election timeout.
-    static final int LOOKS = 20;
+    /// Checks per election timeout.
+    static final int CHECKS = 20;
 
-    /// So many questions go unanswered first, whatever the clock says.
-    private static final int QUESTIONS = 8;
+    /// How many probes must go unanswered, however much time has passed.
+    private static final int PROBES = 8;
 
     private final ToLongFunction<MemberId> silentMillis;
     private final BiConsumer<Member, LongConsumer> terms;
     private final long timeoutMillis;
     private final LongSupplier nanoTime;
 
-    /// Its own: a log whose disk hangs may not say how it stands.
+    /// A separate thread, because reading the log's status may block while the disk hangs.
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().name("isolation").daemon().factory());
 
-    /// When each has last said that it is in the term of this leader. Any thread.
+    /// When each voter last confirmed this leader's term. Written by any thread.
     private final Map<MemberId, Long> answered = new ConcurrentHashMap<>();
 
-    // The thread that looks only.
+    // Timer thread only, as are the next two fields.
     private long ledTerm = -1;
     private long ledNanos;
-    private int questions;
+    private int probes;
 
-    /// Written by the thread that looks, read by all.
+    /// Written by the timer thread, read by any thread.
     private volatile boolean isCutOff;
 
-    /// @param silentMillis since a member has last answered what this one sent as leader
+    /// @param silentMillis the time since a member last responded to this leader
     /// @param terms see [Peers#term]
     public IsolationDetector(
             ToLongFunction<MemberId> silentMillis,
@@ -68,49 +69,49 @@ public final class IsolationDetector implements AutoCloseable {
     }
 
     public void start(ReplicatedLog log) {
-        long period = Math.max(1, timeoutMillis / LOOKS);
+        long period = Math.max(1, timeoutMillis / CHECKS);
         var _ =
                 timer.scheduleWithFixedDelay(
-                        () -> lookAt(log), period, period, TimeUnit.MILLISECONDS);
+                        () -> checkSafely(log), period, period, TimeUnit.MILLISECONDS);
     }
 
-    /// The timer would keep an exception to itself, and never look again.
-    private void lookAt(ReplicatedLog log) {
+    /// Catches exceptions, which would silently cancel the periodic task.
+    private void checkSafely(ReplicatedLog log) {
         try {
-            look(log.standing(), log.membership());
+            check(log.status(), log.membership());
         } catch (RuntimeException e) {
             isCutOff = false;
             LOG.debug("whether this member is cut off is looked at later", e);
         }
     }
 
-    void look(MemberStatus standing, Membership membership) {
-        if (standing.isLeader() && standing.term() != ledTerm) {
-            ledTerm = standing.term();
+    void check(MemberStatus status, Membership membership) {
+        if (status.isLeader() && status.term() != ledTerm) {
+            ledTerm = status.term();
             ledNanos = nanoTime.getAsLong();
             answered.clear();
         }
         boolean isLastLeader =
-                standing.term() == ledTerm && (standing.isLeader() || standing.leader() == null);
-        long silent = isLastLeader ? majoritySilentMillis(standing.self(), membership) : 0;
-        questions = silent < timeoutMillis / 2 ? 0 : Math.min(questions, QUESTIONS) + 1;
-        if (questions > 0) {
-            ask(standing, membership);
+                status.term() == ledTerm && (status.isLeader() || status.leader() == null);
+        long silent = isLastLeader ? majoritySilentMillis(status.self(), membership) : 0;
+        probes = silent < timeoutMillis / 2 ? 0 : Math.min(probes, PROBES) + 1;
+        if (probes > 0) {
+            probe(status, membership);
         }
         boolean wasCutOff = isCutOff;
-        isCutOff = questions > QUESTIONS && silent >= timeoutMillis - timeoutMillis / LOOKS;
+        isCutOff = probes > PROBES && silent >= timeoutMillis - timeoutMillis / CHECKS;
         if (isCutOff && !wasCutOff) {
             LOG.warn("no majority answers this leader: it refuses strict SQL reads and writes");
         }
     }
 
-    private void ask(MemberStatus standing, Membership membership) {
+    private void probe(MemberStatus status, Membership membership) {
         for (var voter : membership.voters()) {
-            if (!voter.id().equals(standing.self())) {
+            if (!voter.id().equals(status.self())) {
                 terms.accept(
                         voter,
                         term -> {
-                            if (term == standing.term()) {
+                            if (term == status.term()) {
                                 answered.put(voter.id(), nanoTime.getAsLong());
                             }
                         });

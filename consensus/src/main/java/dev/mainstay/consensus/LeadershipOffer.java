@@ -1,14 +1,15 @@
 package dev.mainstay.consensus;
 
-/// A leader has told this member to stand for election.
+/// A leader's request that this member start an election, which is Raft's TimeoutNow.
 ///
-/// @param term the one that it is to stand for
-/// @param isPassedOn that leader had just been elected with much to apply, and never took a write
+/// @param term the term to campaign for
+/// @param isPassedOn whether the sender was an interim leader, just elected with a large apply
+///   backlog, that never accepted a write
 public record LeadershipOffer(long term, boolean isPassedOn) {
 
     public static final LeadershipOffer NONE = new LeadershipOffer(0, false);
 
-    /// Whether a leader that served has chosen this member for that term.
+    /// Returns whether a serving leader chose this member to lead `leadingTerm`.
     public boolean isSwitchoverTo(long leadingTerm) {
         return term == leadingTerm && !isPassedOn;
     }

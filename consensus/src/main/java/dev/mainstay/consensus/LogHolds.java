@@ -5,10 +5,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/// What must stay in the log for members that fetch a checkpoint: they go on with the entry after
-/// it. Without that, a fetch that takes longer than the log reaches back would never be the last
-/// one. A hold lasts for a while after it was used last, and at least as long again as it was used:
-/// what was written during a long fetch has to be sent as well. Any thread.
+/// Keeps the log entries that members need after the checkpoints they are fetching. Without a hold,
+/// a slow fetch would end after those entries were purged, and repeat for ever.
+///
+/// A hold outlasts its last use by a fixed time, or by the duration of its use if that is longer,
+/// because the entries written during a long fetch must be sent too. Thread-safe.
 public final class LogHolds {
 
     private record Hold(LogIndex end, long madeAt, long usedAt) {
@@ -22,7 +23,7 @@ public final class LogHolds {
     private final LongSupplier nanoTime;
     private final Map<String, Hold> holds = new HashMap<>();
 
-    /// @param lasts after its last use
+    /// @param lasts the minimum time that a hold outlasts its last use
     public LogHolds(Duration lasts) {
         this(lasts, System::nanoTime);
     }
@@ -38,13 +39,14 @@ public final class LogHolds {
         holds.put(checkpoint, new Hold(end, now, now));
     }
 
-    /// Somebody still fetches it, or has just had its end.
+    /// Extends the hold of a checkpoint that a member is still fetching or has just fetched.
     public synchronized void used(String checkpoint) {
         holds.computeIfPresent(
                 checkpoint, (_, h) -> new Hold(h.end, h.madeAt, nanoTime.getAsLong()));
     }
 
-    /// `durable`, or an index before it: the log may be purged up to there.
+    /// Returns the index up to which the log may be purged: `durable`, or the oldest hold before
+    /// it.
     public synchronized LogIndex limit(LogIndex durable) {
         long now = nanoTime.getAsLong();
         holds.values().removeIf(hold -> hold.isOver(now, lastsNanos));

@@ -2,24 +2,25 @@ package dev.mainstay.consensus;
 
 import org.jspecify.annotations.Nullable;
 
-/// Hears what happens to a member. Calls come from several threads, some of them holding the log's
-/// lock: never block, never call the log back; hand over to a thread of your own.
+/// Receives a member's Raft events. Calls come from several threads, some of which hold the log's
+/// lock. An implementation must not block or call the log; it hands the event to a thread of its
+/// own.
 public interface LogListener {
 
-    /// Another leader, or none (null). May repeat itself.
+    /// Reports a new leader, or null if there is none. The same leader may be reported twice.
     void leaderChanged(@Nullable MemberId leader, long term);
 
-    /// This member leads in `term` and has applied the first entry of that term.
+    /// Reports that this member leads `term` and has applied the first entry of that term.
     void leadershipReady(long term);
 
-    /// This member leads no longer.
+    /// Reports that this member is no longer the leader.
     void leadershipLost();
 
     void membershipChanged(Membership membership);
 
-    /// This member is not (or no longer) part of the group.
+    /// Reports that this member is not, or no longer, part of the group.
     void removed();
 
-    /// This member cannot go on. The process must end; `reason` is its last line.
+    /// Reports a fatal error. The process must exit, with `reason` as its last log line.
     void failed(String reason, @Nullable Throwable cause);
 }

@@ -2,20 +2,20 @@ package dev.mainstay.consensus;
 
 import java.io.Serial;
 
-/// An operation on the group (transfer, membership change, checkpoint) did not work; the message
-/// says why, in words for an operator.
+/// Thrown when a leadership transfer, a membership change or a checkpoint fails. The message is
+/// written for the operator.
 public final class LogOperationException extends Exception {
 
     @Serial private static final long serialVersionUID = 1;
 
-    /// What kind of failure it was, for callers that answer with a code.
+    /// The kind of failure, for callers that map it to an error code.
     public enum Kind {
         NOT_LEADER,
         NO_SUCH_MEMBER,
         ALREADY_A_MEMBER,
         ADDRESS_IN_USE,
         CHANGE_UNDER_WAY,
-        /// A replica that is to vote lacks entries, or does not answer.
+        /// The replica to be promoted lacks entries, or does not respond.
         NOT_CAUGHT_UP,
         TIMED_OUT,
         FAILED

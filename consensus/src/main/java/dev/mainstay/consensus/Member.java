@@ -1,6 +1,6 @@
 package dev.mainstay.consensus;
 
-/// One of a group and where it is reached. Addresses are `host:port` as other machines see them.
+/// A member of the group and its addresses. Each address is `host:port` as other machines see it.
 public record Member(
         MemberId id,
         String sqlAddress,

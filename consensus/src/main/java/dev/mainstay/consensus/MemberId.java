@@ -3,8 +3,8 @@ package dev.mainstay.consensus;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
-/// A member of a group, for ever: a replaced machine is a new member. Written
-/// `name.0123456789abcdef`: the node's name and a 64-bit number that no other member of the group
+/// The permanent id of a member; a replaced machine gets a new one. It is written
+/// `name.0123456789abcdef`: the node's name, and a 64-bit number that no other member of the group
 /// ever had.
 public record MemberId(String name, long number) {
 

@@ -2,9 +2,9 @@ package dev.mainstay.consensus;
 
 import org.jspecify.annotations.Nullable;
 
-/// How a member stands in its group, read at one moment; the parts are not one atomic picture.
+/// A member's Raft status. The fields are read one after another, not atomically.
 ///
-/// @param isReady this member leads and has applied an entry of its own term
+/// @param isReady whether this member leads and has applied an entry of its own term
 /// @param leader null when no leader is known
 /// @param committed the highest index that this member knows to be committed
 /// @param last the highest index in this member's own log

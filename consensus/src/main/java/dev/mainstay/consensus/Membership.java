@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Who belongs to a group. While a change is under way, `previous` holds the voters of the old
-/// configuration, and every decision needs a majority of both; otherwise it is empty.
+/// The configuration of a group. During a change (joint consensus), `previous` holds the old voters
+/// and every decision needs a majority of both sets; otherwise `previous` is empty.
 ///
-/// @param replicas members without a vote: they hold what the others hold, count for no majority
-///   and never lead. One that is being removed is still among them
+/// @param replicas non-voting members, like etcd's learners: they hold all data, count for no
+///   majority and never lead. A replica that is being removed is still listed
 public record Membership(List<Member> voters, List<Member> previous, List<Member> replicas) {
 
     public static final Membership NONE = new Membership(List.of(), List.of());
@@ -19,7 +19,7 @@ public record Membership(List<Member> voters, List<Member> previous, List<Member
         replicas = List.copyOf(replicas);
     }
 
-    /// Of voters only.
+    /// Creates a configuration without replicas.
     public Membership(List<Member> voters, List<Member> previous) {
         this(voters, previous, List.of());
     }

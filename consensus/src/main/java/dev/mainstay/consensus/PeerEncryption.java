@@ -5,37 +5,39 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 
-/// What members wrap their connections in. Any thread; both ways may block for a handshake, which
-/// whoever closes the socket ends.
+/// Secures the connections between members. Thread-safe. Both methods may block for a handshake;
+/// closing the socket aborts it.
 public interface PeerEncryption {
 
-    /// What is read and written instead of the socket's own bytes.
-    record Line(InputStream in, OutputStream out) {
+    /// The streams to use instead of the socket's own.
+    record Streams(InputStream in, OutputStream out) {
 
-        public static Line plain(Socket socket) throws IOException {
-            return new Line(socket.getInputStream(), socket.getOutputStream());
+        public static Streams plain(Socket socket) throws IOException {
+            return new Streams(socket.getInputStream(), socket.getOutputStream());
         }
     }
 
-    /// Everybody may listen, and call.
+    /// No encryption and no authentication.
     PeerEncryption NONE =
             new PeerEncryption() {
 
                 @Override
-                public Line toCalled(Socket connected, MemberId member, String host)
+                public Streams secureOutgoing(Socket connected, MemberId member, String host)
                         throws IOException {
-                    return Line.plain(connected);
+                    return Streams.plain(connected);
                 }
 
                 @Override
-                public Line toCaller(Socket accepted) throws IOException {
-                    return Line.plain(accepted);
+                public Streams secureIncoming(Socket accepted) throws IOException {
+                    return Streams.plain(accepted);
                 }
             };
 
-    /// @param host by which `member` was called, and which it must prove to be
-    Line toCalled(Socket connected, MemberId member, String host) throws IOException;
+    /// Secures an outgoing connection. The peer must prove that it is `member` at `host`.
+    Streams secureOutgoing(Socket connected, MemberId member, String host) throws IOException;
 
-    /// @throws IOException whoever calls is no member, or does not speak as members do
-    Line toCaller(Socket accepted) throws IOException;
+    /// Secures an incoming connection.
+    ///
+    /// @throws IOException if the peer is not a member, or does not speak the members' protocol
+    Streams secureIncoming(Socket accepted) throws IOException;
 }

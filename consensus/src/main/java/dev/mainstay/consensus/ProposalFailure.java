@@ -2,19 +2,19 @@ package dev.mainstay.consensus;
 
 import org.jspecify.annotations.Nullable;
 
-/// What became of a proposal that was not seen to be applied.
+/// Why a proposal was not seen to be applied.
 ///
-/// Losing leadership is not an error of this program, so it is a value and not an exception; the
-/// compiler then asks every caller what it does about [Unknown].
+/// Losing leadership is normal, so this is a value and not an exception. The compiler then makes
+/// every caller handle [Unknown].
 public sealed interface ProposalFailure {
 
     /// The command is certainly not in the log. Proposing it again is safe.
     record Refused(Reason reason, @Nullable MemberId leader) implements ProposalFailure {}
 
-    /// The command may or may not be in the log. Only its outcome record can tell.
+    /// The command may or may not be in the log. Only its stored verdict can settle that.
     record Unknown(Reason reason) implements ProposalFailure {}
 
-    /// Why a proposal did not simply succeed.
+    /// The cause of the failure.
     enum Reason {
         NOT_LEADER,
         NO_QUORUM,
@@ -23,7 +23,7 @@ public sealed interface ProposalFailure {
         DISK_FULL,
         TIMED_OUT,
         SHUTTING_DOWN,
-        /// The command does not fit into an entry, whoever proposes it.
+        /// The command does not fit into an entry, on any member.
         TOO_LARGE
     }
 }

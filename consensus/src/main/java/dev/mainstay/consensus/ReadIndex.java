@@ -1,12 +1,12 @@
 package dev.mainstay.consensus;
 
-/// The answer to the question which log index a strict read must wait for.
+/// The result of Raft's ReadIndex: the log index that a strict read must wait for.
 public sealed interface ReadIndex {
 
-    /// A state that contains `index` contains every command acknowledged, to anyone, before the
-    /// question was asked.
+    /// A state that has applied `index` contains every command acknowledged to any client before
+    /// the request.
     record Reach(LogIndex index) implements ReadIndex {}
 
-    /// Nobody could prove in time that it leads the group.
+    /// No member could confirm its leadership in time.
     record NoLeader(String reason) implements ReadIndex {}
 }

@@ -15,57 +15,57 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Read indexes for any number of reads, in rounds; runs on the threads of its callers and of the
-/// peers' answers, blocks none of them.
+/// Implements Raft's ReadIndex, with concurrent reads batched into rounds. It runs on the threads
+/// of callers and of peer responses, and blocks none of them.
 ///
-/// **A round on the leader**, in this order: take the own term T; be ready, that is have applied an
-/// entry of T; take the committed index; ask every voter (of both configurations during a change)
-/// for its term. When a majority of each configuration, this member included, says T, and the own
-/// term still is T, the index is given out.
+/// **A round on the leader** has these steps, in order. Read the own term T. Check readiness: an
+/// entry of T has been applied. Read the commit index. Ask the voters (of both configurations
+/// during a change) for their terms. Return the index when a majority of each configuration,
+/// including this member, reports T and the own term is still T.
 ///
-/// **Why it is right.** Suppose a command was acknowledged, to anyone, before a read arrived, and
-/// the index does not cover it. Then a leader of another term acknowledged it. Not of a lower term:
-/// this member has committed an entry of T, so everything committed in lower terms lies at or below
-/// that entry, and the committed index was taken after it. So a leader of a term U > T was elected
-/// before the read arrived. It had the votes of a majority, and *a vote raises the voter's term
-/// before it is cast*: at that time a majority had reached U. Terms never go back, and every
-/// majority of the asked configuration contains one of those voters (a configuration that this
-/// member does not know cannot elect before a joint one, which it shares). Asked after the read
-/// arrived, that voter says U or more, never T. So no majority says T.
+/// **Why this is correct.** Suppose a command was acknowledged before a read arrived, and the index
+/// does not cover it. Then a leader of another term acknowledged it. That term is not lower: this
+/// member has committed an entry of T, all commits of lower terms precede that entry, and the
+/// commit index was read afterwards. So a leader of a term U > T was elected before the read
+/// arrived. It had the votes of a majority, and *a voter raises its term before it votes*, so a
+/// majority had reached U by then. Terms never decrease, and every majority of the asked
+/// configuration contains one of those voters. (A configuration unknown to this member can elect
+/// only after a joint configuration that includes the known one.) Asked after the read arrived,
+/// that voter reports U or more. So no majority reports T.
 ///
-/// It rests on three conditions: a member that lost its disk never returns under its old id
-/// ([Identity]); a vote is durable before it is answered (`consensus.ratis` syncs the directory);
-/// and one voter changes at a time, so that majorities of a configuration and of the next one meet.
+/// The proof needs three conditions. A member that lost its disk never returns under its old id
+/// ([Identity]). A vote is durable before it is sent (`consensus.ratis` syncs the directory). Only
+/// one voter changes at a time, so the majorities of consecutive configurations intersect.
 ///
-/// **Only a round that has not been sent may be joined**: one is in flight, one is forming, and a
-/// read always joins the forming one. A voter asked before the read arrived proves nothing.
+/// **A read may join only a round that has not been sent**, because a voter that was asked before
+/// the read arrived proves nothing. One round is in flight while the next one forms.
 ///
-/// **Not every voter is asked at first**, but those who made the last majority: that halves the
-/// work of three members. The others are asked too when one of these says something else, or
-/// nothing for a moment, and now and then anyway, since they may have become quicker.
+/// **A round first asks only the voters of the last majority**, which halves the work in a group of
+/// three. It asks the others too if one of those voters reports another term or is slow, and
+/// periodically in case the others have become faster.
 ///
-/// **A round on a follower** asks the leader, by the same rule: the question leaves after every
-/// read of the round arrived.
+/// **A round on a follower** asks the leader, by the same rule: the request is sent after all reads
+/// of the round have arrived.
 public final class ReadIndexRounds implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadIndexRounds.class);
 
     private static final int WAITING_MAX = 1 << 16;
 
-    /// An answer that takes longer is not waited for alone.
+    /// After this long without a majority, the skipped voters are asked too.
     private static final int SOON_MILLIS = 10;
 
-    /// So many rounds in a row may spare the same voters.
-    private static final int SPARING_ROUNDS = 100;
+    /// How many consecutive rounds may skip the same voters.
+    private static final int SKIPPING_ROUNDS = 100;
 
-    /// What the rounds need to know of the own member. Every call answers at once, from any thread.
+    /// The local Raft state that a round needs. Every method is thread-safe and returns at once.
     public interface LocalMember {
 
         MemberId self();
 
         long term();
 
-        /// Leads, and has applied an entry of its own term.
+        /// Returns whether this member leads and has applied an entry of its own term.
         boolean isReady();
 
         LogIndex committed();
@@ -99,16 +99,16 @@ public final class ReadIndexRounds implements AutoCloseable {
     private List<Waiter> forming = new ArrayList<>();
     private @Nullable Round inFlight;
 
-    /// Some thread is in the loop of [#drive] and will look at `forming` again.
+    /// Whether a thread is in the loop of [#drive], and so will check `forming` again.
     private boolean isDriving;
 
     private boolean isClosed;
 
-    /// Who made a majority when all were asked last, and how many rounds have asked only them
-    /// since.
-    private Set<MemberId> quick = Set.of();
+    /// The voters that formed the majority when all were last asked. The next field counts the
+    /// rounds that have asked only them since.
+    private Set<MemberId> lastMajority = Set.of();
 
-    private int sparing;
+    private int skippingRounds;
 
     public ReadIndexRounds(
             LocalMember local, Peers peers, ScheduledExecutorService timer, Duration timeout) {
@@ -116,7 +116,7 @@ public final class ReadIndexRounds implements AutoCloseable {
         this.peers = peers;
         this.timeoutNanos = timeout.toNanos();
         long period = Math.clamp(timeout.toMillis() / 4, 1, SOON_MILLIS);
-        this.watch = new IdleAwareTimer(timer, period, this::lookAfterRound);
+        this.watch = new IdleAwareTimer(timer, period, this::checkRound);
     }
 
     /// See [ReplicatedLog#readIndex].
@@ -124,7 +124,7 @@ public final class ReadIndexRounds implements AutoCloseable {
         join(new Waiter(false, done));
     }
 
-    /// As [#read], but only if this member itself can prove that it leads: what a peer asks.
+    /// Like [#read], but succeeds only if this member is the leader. Serves requests from peers.
     public void readHere(Consumer<ReadIndex> done) {
         join(new Waiter(true, done));
     }
@@ -141,14 +141,15 @@ public final class ReadIndexRounds implements AutoCloseable {
             }
         }
         if (refused != null) {
-            tell(waiter, new NoLeader(refused));
+            deliver(waiter, new NoLeader(refused));
             return;
         }
         reads.increment();
         drive();
     }
 
-    /// Sends the forming round, if none is in flight, and the next one, if that ended meanwhile.
+    /// Sends the forming round unless one is in flight, and repeats while rounds complete
+    /// immediately.
     private void drive() {
         synchronized (lock) {
             if (isDriving) {
@@ -181,7 +182,7 @@ public final class ReadIndexRounds implements AutoCloseable {
         }
     }
 
-    /// This member leads no longer: the round in flight, if it is a leader's, cannot succeed.
+    /// Fails the round in flight if this member sent it as the leader.
     public void leadershipLost() {
         Round round;
         synchronized (lock) {
@@ -192,8 +193,8 @@ public final class ReadIndexRounds implements AutoCloseable {
         }
     }
 
-    /// Whether a round is in flight.
-    private boolean lookAfterRound() {
+    /// Times out or widens a slow round. Returns whether a round is in flight.
+    private boolean checkRound() {
         Round round;
         synchronized (lock) {
             round = inFlight;
@@ -203,7 +204,7 @@ public final class ReadIndexRounds implements AutoCloseable {
             if (age > timeoutNanos) {
                 round.end(new NoLeader("no majority answered in time"));
             } else if (age > TimeUnit.MILLISECONDS.toNanos(SOON_MILLIS)) {
-                round.askSpared();
+                round.askSkipped();
             }
         }
         return round != null;
@@ -227,11 +228,11 @@ public final class ReadIndexRounds implements AutoCloseable {
         if (round != null) {
             round.end(closing);
         }
-        left.forEach(waiter -> tell(waiter, closing));
+        left.forEach(waiter -> deliver(waiter, closing));
     }
 
-    /// A reader that throws must not keep the others of its round from hearing.
-    private static void tell(Waiter waiter, ReadIndex answer) {
+    /// Runs a reader's callback. An exception in it must not affect the other readers of the round.
+    private static void deliver(Waiter waiter, ReadIndex answer) {
         try {
             waiter.done.accept(answer);
         } catch (RuntimeException | Error e) {
@@ -239,12 +240,13 @@ public final class ReadIndexRounds implements AutoCloseable {
         }
     }
 
-    /// Whether `yes` holds more than half of `voters`; of nobody, never.
+    /// Returns whether `yes` holds more than half of `voters`. An empty list has no majority.
     static boolean isMajority(List<Member> voters, Set<MemberId> yes) {
         return count(voters, yes) * 2 > voters.size();
     }
 
-    /// By both configurations during a change; there is no previous one otherwise.
+    /// Returns whether `yes` is a majority of the voters and, during a change, of the previous
+    /// voters.
     private static boolean isConfirmed(Membership asked, Set<MemberId> yes) {
         return isMajority(asked.voters(), yes)
                 && (asked.previous().isEmpty() || isMajority(asked.previous(), yes));
@@ -260,7 +262,7 @@ public final class ReadIndexRounds implements AutoCloseable {
         return count;
     }
 
-    /// The reads that share one proof.
+    /// The reads that share one confirmation of leadership.
     private final class Round {
 
         private final List<Waiter> waiters;
@@ -273,7 +275,7 @@ public final class ReadIndexRounds implements AutoCloseable {
         private boolean isOver;
 
         /// Voters that were not asked yet.
-        private List<Member> spared = List.of();
+        private List<Member> skipped = List.of();
 
         /// Written before the round is sent, read by other threads after.
         private volatile boolean isLeaders;
@@ -283,7 +285,7 @@ public final class ReadIndexRounds implements AutoCloseable {
         }
 
         void send() {
-            // The order is the proof: see the class.
+            // The proof in the class comment depends on this order.
             long myTerm = local.term();
             if (!local.isReady()) {
                 askLeader();
@@ -299,49 +301,53 @@ public final class ReadIndexRounds implements AutoCloseable {
                 term = myTerm;
                 index = committed;
                 asked = membership;
-                if (isConfirmed(membership, quick) && sparing < SPARING_ROUNDS) {
-                    sparing++;
-                    spared = others.stream().filter(voter -> !quick.contains(voter.id())).toList();
-                    spared.forEach(others::remove);
+                if (isConfirmed(membership, lastMajority) && skippingRounds < SKIPPING_ROUNDS) {
+                    skippingRounds++;
+                    skipped =
+                            others.stream()
+                                    .filter(voter -> !lastMajority.contains(voter.id()))
+                                    .toList();
+                    skipped.forEach(others::remove);
                 }
             }
-            hear(local.self(), myTerm);
+            recordTerm(local.self(), myTerm);
             others.forEach(this::ask);
         }
 
-        void askSpared() {
+        void askSkipped() {
             List<Member> more;
             synchronized (lock) {
-                more = spared;
-                spared = List.of();
+                more = skipped;
+                skipped = List.of();
             }
             more.forEach(this::ask);
         }
 
-        /// One that cannot even be asked must not keep the others from being a majority.
+        /// Asks one voter. A failure to send counts as no response, so that the others can still
+        /// form a majority.
         private void ask(Member voter) {
             try {
-                peers.term(voter, said -> hear(voter.id(), said));
+                peers.term(voter, reportedTerm -> recordTerm(voter.id(), reportedTerm));
             } catch (RuntimeException e) {
                 LOG.warn("{} cannot be asked: {}", voter, e.toString());
-                hear(voter.id(), Peers.NO_ANSWER);
+                recordTerm(voter.id(), Peers.NO_ANSWER);
             }
         }
 
-        private void hear(MemberId voter, long said) {
+        private void recordTerm(MemberId voter, long reportedTerm) {
             @Nullable ReadIndex result;
             synchronized (lock) {
-                (said == term ? yes : no).add(voter);
+                (reportedTerm == term ? yes : no).add(voter);
                 if (isOver) {
                     return;
                 }
                 if (isConfirmed(asked, yes)) {
-                    if (spared.isEmpty()) {
-                        quick = Set.copyOf(yes);
-                        sparing = 0;
+                    if (skipped.isEmpty()) {
+                        lastMajority = Set.copyOf(yes);
+                        skippingRounds = 0;
                     }
-                    // Read again: the own vote in this round. A member that was opened anew in
-                    // between still has the term, and does not lead in it any more.
+                    // Check the own term and role again: a member whose Raft server restarted
+                    // meanwhile keeps the term but no longer leads it.
                     result =
                             local.term() == term && local.isReady()
                                     ? new Reach(index)
@@ -356,8 +362,8 @@ public final class ReadIndexRounds implements AutoCloseable {
             }
             if (result != null) {
                 end(result);
-            } else if (said != term) {
-                askSpared();
+            } else if (reportedTerm != term) {
+                askSkipped();
             }
         }
 
@@ -394,7 +400,7 @@ public final class ReadIndexRounds implements AutoCloseable {
             }
             for (var waiter : waiters) {
                 boolean isMeant = isLeaders || !waiter.hereOnly || result instanceof NoLeader;
-                tell(waiter, isMeant ? result : new NoLeader("this member does not lead"));
+                deliver(waiter, isMeant ? result : new NoLeader("this member does not lead"));
             }
             drive();
         }

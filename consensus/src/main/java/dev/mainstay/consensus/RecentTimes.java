@@ -3,7 +3,7 @@ package dev.mainstay.consensus;
 import java.util.Arrays;
 import java.util.Map;
 
-/// How often something was done, and how long it took the last 1,024 times. Any thread.
+/// Counts an operation and keeps its last 1,024 durations, for metrics. Thread-safe.
 public final class RecentTimes {
 
     private static final int KEPT = 1_024;
@@ -20,8 +20,8 @@ public final class RecentTimes {
         }
     }
 
-    /// Gives `name.count`, and `name.mean`, `name.p99` and `name.max` in seconds; nothing before
-    /// the first time.
+    /// Adds `name.count`, and `name.mean`, `name.p99` and `name.max` in seconds. Adds nothing
+    /// before the first sample.
     public void collect(String name, Map<String, Double> into) {
         long all;
         long[] times;

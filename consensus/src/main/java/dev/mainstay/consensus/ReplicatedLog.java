@@ -4,20 +4,22 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One group's log, seen from one member.
+/// The Raft log of a group, as one member uses it: proposals, read indexes, status and membership
+/// changes.
 public interface ReplicatedLog extends AutoCloseable {
 
-    /// Puts `command` into the log, if this member leads; waiting commands share an entry (group
-    /// commit). That it was applied shows in the state machine's own apply; `lost` hears instead,
-    /// at most once and on any thread, that it was refused or that nobody knows. The array belongs
-    /// to the log from now on. Never blocks: a full queue refuses.
+    /// Appends `command` to the log if this member leads. Queued commands share an entry (group
+    /// commit). The log takes ownership of the array. This never blocks: a full queue refuses the
+    /// command.
+    ///
+    /// Success shows only in [StateMachine#apply]. Otherwise `lost` is called, at most once and on
+    /// any thread, with a refusal or an unknown result.
     void propose(byte[] command, Footprint footprint, Consumer<ProposalFailure> lost);
 
-    /// As [#propose], for a command of which somebody hears before a majority has it: `placed` is
-    /// told once it has its place in this leader's log, on any thread, and must not block. From
-    /// then on only a change of leader can lose it, and with it all that was placed later. Within
-    /// its entry it comes before commands that were proposed otherwise. A log that cannot tell
-    /// never does.
+    /// Like [#propose], for an asynchronous commit. `placed` runs once the command is in this
+    /// leader's log, on any thread, and must not block. After that only a change of leader can lose
+    /// the command, along with everything appended after it. Within its entry the command precedes
+    /// ordinary proposals. The default implementation never runs `placed`.
     default void proposeEarly(
             byte[] command, Footprint footprint, Runnable placed, Consumer<ProposalFailure> lost) {
         propose(command, footprint, lost);
@@ -26,90 +28,91 @@ public interface ReplicatedLog extends AutoCloseable {
     /// As [#propose], but only into an entry of `term`: in any other term the command is refused.
     void proposeIn(long term, byte[] command, Footprint footprint, Consumer<ProposalFailure> lost);
 
-    /// An index such that a state which contains it contains every command acknowledged, to anyone,
-    /// before this call (Raft dissertation, section 6.4). Works on every member: a follower asks
-    /// the leader. `done` hears once, on any thread, and must not block.
+    /// Obtains a read index (Raft dissertation, section 6.4): a state that has applied it contains
+    /// every command acknowledged before this call. A follower asks the leader. `done` is called
+    /// once, on any thread, and must not block.
     void readIndex(Consumer<ReadIndex> done);
 
-    /// As [#readIndex], but only if this member itself can prove that it leads: what a peer asks
-    /// for. It never asks on, so two members that take each other for the leader do not wait in a
-    /// circle.
+    /// Like [#readIndex], but succeeds only if this member is the leader. Serves requests from
+    /// peers. It never forwards, so two members that each think the other leads cannot deadlock.
     default void readIndexHere(Consumer<ReadIndex> done) {
-        if (standing().isLeader()) {
+        if (status().isLeader()) {
             readIndex(done);
         } else {
             done.accept(new ReadIndex.NoLeader("this member does not lead"));
         }
     }
 
-    /// A peer waits for what this leader commits next: for a short while commits are told at once
-    /// instead of with the next entry.
+    /// Notes that a peer waits for this leader's next commit. For a short while the commit index is
+    /// then sent at once, instead of with the next entry.
     default void commitAwaited() {}
 
-    MemberStatus standing();
+    MemberStatus status();
 
-    /// The term in which this member leads and is ready, else 0: what [#standing] says of it, for
-    /// those who ask with each statement. The same number means that nobody else led meanwhile.
+    /// Returns the term in which this member leads and is ready, else 0. Cheaper than [#status],
+    /// for checks on every statement. The same nonzero result twice means that nobody else led in
+    /// between.
     long leadingTerm();
 
-    /// For a member that leads in `term`: a lower term such that no leader between the two has
-    /// committed anything. Usually it is that of the previous leader.
+    /// Returns a term below `term`, which this member leads, such that no leader between the two
+    /// has committed anything. It is usually the previous leader's term.
     long termBefore(long term);
 
     Membership membership();
 
-    /// This member's state is not that of the others: replaces it by the leader's, as soon as it
-    /// can. Returns at once.
-    default void renew() {}
+    /// Starts replacing this member's state with the leader's, because the state has diverged.
+    /// Returns at once.
+    default void replaceState() {}
 
-    /// How long ago this follower has heard of its leader; -1 if it follows none.
+    /// Returns the time since this follower last heard from its leader, or -1 if it follows none.
     default long leaderSilentMillis() {
         return -1;
     }
 
-    /// Whether this member leads, or knows of no leader after itself, and no majority has answered
-    /// it for an election timeout. A hint that spares waiting; cheap.
+    /// Returns whether this member is the newest leader that it knows of, and no majority has
+    /// responded for an election timeout. This is a cheap hint for failing fast.
     default boolean isCutOff() {
         return false;
     }
 
-    /// The last time that a leader has offered this member its place.
+    /// Returns the last leadership transfer that was offered to this member.
     default LeadershipOffer offer() {
         return LeadershipOffer.NONE;
     }
 
-    /// How far `member`'s log matches this leader's, or [LogIndex#NONE] if this member does not
-    /// lead or does not know.
+    /// Returns `member`'s match index, or [LogIndex#NONE] if this member does not lead or does not
+    /// know it.
     LogIndex matchIndex(MemberId member);
 
-    /// What sends this leader's log to `member`; null if this member does not lead.
-    default @Nullable ReplicationThread feeder(MemberId member) {
+    /// Returns the thread that sends this leader's log to `member`, or null if this member does not
+    /// lead.
+    default @Nullable ReplicationThread replicationThread(MemberId member) {
         return null;
     }
 
-    /// Hands leadership to `target`, or to the voter that is furthest when null. Only on the
-    /// leader. Blocking. Throws with the reason when it did not work.
+    /// Transfers leadership to `target`, or to the most advanced voter if `target` is null. Works
+    /// only on the leader. Blocks, and throws with the reason on failure.
     void transferLeadership(@Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException;
 
-    /// Adds `add`, then removes `remove`; either may be null. One that does not answer is removed
-    /// first. Returns when the last configuration is committed; an added voter has caught up before
-    /// it votes. Only on the leader. Blocking. If it fails half-way, the same call to the next
-    /// leader completes it, or says that only `add` is missing.
+    /// Adds `add`, then removes `remove`; either may be null. If `remove` does not respond, it is
+    /// removed first. An added voter catches up before it votes. Works only on the leader, and
+    /// blocks until the last configuration is committed. After a failure half-way, the same call on
+    /// the next leader completes the change, or reports that only `add` is missing.
     void changeMembers(@Nullable Member add, @Nullable MemberId remove, Duration timeout)
             throws LogOperationException, InterruptedException;
 
-    /// Adds a member that does not vote, or gives `promote`, which is one, a vote. Returns when the
-    /// configuration is committed. One that is to vote has everything by then that was committed
-    /// before this call. [#changeMembers] removes a replica, or changes its addresses. Only on the
-    /// leader. Blocking. If it fails half-way, the same call to the next leader completes it.
+    /// Adds the non-voting replica `add`, or promotes the replica `promote` to a voter. A promoted
+    /// replica has all entries committed before this call. Works only on the leader, and blocks
+    /// until the configuration is committed. After a failure half-way, the same call on the next
+    /// leader completes the change. [#changeMembers] removes a replica or changes its addresses.
     void changeReplicas(@Nullable Member add, @Nullable MemberId promote, Duration timeout)
             throws LogOperationException, InterruptedException;
 
     /// Makes the state durable now and lets the log be purged up to it. Blocking.
     void checkpoint() throws LogOperationException, InterruptedException;
 
-    /// Stops taking part: finishes what is committed, closes. Blocking.
+    /// Applies what is committed and stops the member. Blocks.
     @Override
     void close();
 }

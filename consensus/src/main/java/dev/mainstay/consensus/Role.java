@@ -1,6 +1,6 @@
 package dev.mainstay.consensus;
 
-/// A member's part in its group at this moment.
+/// A member's current Raft role.
 public enum Role {
     LEADER,
     FOLLOWER,

@@ -3,50 +3,51 @@ package dev.mainstay.consensus;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// What a group replicates. Implemented by `server`, which binds it to the store.
+/// The state that the log replicates. The `server` module implements it on top of the store.
 public interface StateMachine {
 
-    /// Applies one committed entry. Called in log order, from one thread; indexes may be skipped,
-    /// and an entry at or below [#durable] may be handed over again after a restart: it is ignored.
+    /// Applies one committed entry. One thread calls this in log order, and indexes may be skipped.
+    /// After a restart, an entry at or below [#durable] may be passed again and must be ignored.
     ///
-    /// A command that breaks a rule of the application gets a verdict that says so. A *throw* means
-    /// that this member can no longer be trusted, and stops it.
+    /// An invalid command gets a verdict that says so. An *exception* means that this member can no
+    /// longer be trusted, and stops it.
     void apply(Entry entry);
 
-    /// The log reached `at` without a command (a configuration, a new term). Whoever waits for a
-    /// read index wakes.
+    /// Reports that the log reached `at` with an entry that has no commands, such as a
+    /// configuration. Reads that wait for that index can proceed.
     void advancedTo(LogPosition at);
 
     /// The last position whose effects are durable in the state itself: replay starts after it. Any
     /// thread.
     LogPosition durable();
 
-    /// The log may be purged up to here: [#durable], or before it, where another member that
-    /// fetches a checkpoint from this one will need the entries in between. Any thread.
+    /// Returns the index up to which the log may be purged: [#durable], or less while another
+    /// member fetches a checkpoint and will need the entries after it. Any thread.
     default LogIndex purgeLimit() {
         return durable().index();
     }
 
-    /// Makes what was applied by now durable; [#durable] says how far that is. Any thread but the
-    /// apply thread, which goes on meanwhile; one call at a time. What was adopted stays as it is.
+    /// Makes everything applied so far durable, which advances [#durable]. An adopted checkpoint is
+    /// not affected. Called one at a time and never on the apply thread, which keeps running.
     void flush();
 
-    /// Whether this member's disk is nearly full: what is deleted must give its space back soon
-    /// then. Told again and again, before a flush.
-    default void diskIsFull(boolean isFull) {}
+    /// Sets whether the disk is nearly full, in which case deleted data must be reclaimed soon.
+    /// Called before every flush.
+    default void setDiskFull(boolean isFull) {}
 
-    /// How much disk space the state may take for work that gives it back in the end. Told several
-    /// times a second, on a thread of its own.
-    default void spareSpace(long bytes) {}
+    /// Sets how much disk space compactions may use temporarily. Called several times a second, on
+    /// a dedicated thread.
+    default void setCompactionSpace(long bytes) {}
 
-    /// Reads all of a checkpoint that was fetched into `directory`, and fails if it is not whole.
-    /// Says how much log it covers. Any thread but the apply thread; may take minutes.
+    /// Reads the whole checkpoint in `directory`, fails if it is damaged, and returns its log
+    /// position. May take minutes; never called on the apply thread.
     LogPosition verify(Path directory) throws IOException;
 
-    /// Makes a verified checkpoint what the next start opens; the running state goes on. Any thread
-    /// but the apply thread.
+    /// Makes a verified checkpoint the state that the next start opens. The running state is not
+    /// affected. Never called on the apply thread.
     void adopt(Path directory) throws IOException;
 
-    /// Goes on from the adopted checkpoint. Open read views keep the old state. Apply thread.
+    /// Switches the running state to the adopted checkpoint. Open read views keep the old state.
+    /// Apply thread only.
     void install();
 }

@@ -2,15 +2,15 @@ package dev.mainstay.consensus;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Lets one warning a minute through about what strangers do: whoever comes again and again must
-/// not fill the journal. Any thread.
+/// Allows one warning a minute, so that a misbehaving remote peer cannot flood the server log.
+/// Thread-safe.
 public final class ThrottledWarnings {
 
     private static final long EVERY_NANOS = 60_000_000_000L;
 
     private final AtomicLong last = new AtomicLong(System.nanoTime() - EVERY_NANOS);
 
-    /// True for the first in a minute.
+    /// Returns true at most once a minute.
     public boolean isDue() {
         long now = System.nanoTime();
         long before = last.get();

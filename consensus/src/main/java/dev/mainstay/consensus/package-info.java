@@ -1,10 +1,19 @@
-/// The replicated log as this project sees it: propose, read index, membership.
+/// The replicated log: proposals, read indexes and membership. Start at [ReplicatedLog]. Only JDK
+/// types cross this package's boundary; `consensus.ratis` implements the log with Apache Ratis.
 ///
-/// Only JDK types cross this package's boundary. Apache Ratis is an implementation detail of
-/// `consensus.ratis`, the one package that may import it.
+/// Any thread may call these methods, and they do not block unless they say so. Each callback
+/// documents its thread.
 ///
-/// Threads: methods may be called from any thread and do not block unless they say so; callbacks
-/// arrive on the group's apply thread unless they say otherwise.
+/// - Interfaces: [ReplicatedLog], [StateMachine], [LogListener], [Peers], [PeerEncryption],
+///   [LogSettings].
+/// - Writes: [GroupCommit], [Entry], [EntryCodec], [Footprint], [ProposalFailure].
+/// - Reads: [ReadIndexRounds], [ReadIndex].
+/// - Members: [Member], [MemberId], [Membership], [MemberStatus], [Role], [LeadershipOffer],
+///   [IsolationDetector], [ReplicationThread].
+/// - The data directory: [Bootstrap], [Identity], [Ballast], [DurableFiles].
+/// - Positions and retention: [LogIndex], [LogPosition], [LogHolds].
+/// - Errors and tools: [CannotStartException], [LogOperationException], [IdleAwareTimer],
+///   [RecentTimes], [ThrottledWarnings].
 @NullMarked
 package dev.mainstay.consensus;
 

@@ -26,12 +26,12 @@ class BallastTest {
         }
         assertThat(Files.size(file)).isEqualTo(2 * PIECE);
 
-        assertThat(ballast.giveUp(PIECE)).isFalse();
-        assertThat(ballast.giveUpSpare(0)).isTrue();
-        assertThat(ballast.giveUpSpare(0)).isFalse();
+        assertThat(ballast.release(PIECE)).isFalse();
+        assertThat(ballast.releaseSpare(0)).isTrue();
+        assertThat(ballast.releaseSpare(0)).isFalse();
         assertThat(Files.size(file)).isEqualTo(PIECE);
-        assertThat(ballast.giveUp(0)).isTrue();
-        assertThat(ballast.giveUp(0)).isFalse();
+        assertThat(ballast.release(0)).isTrue();
+        assertThat(ballast.release(0)).isFalse();
         assertThat(file).doesNotExist();
     }
 }

@@ -49,7 +49,7 @@ public class CountingMachine implements StateMachine {
     }
 
     @Override
-    public synchronized void spareSpace(long bytes) {
+    public synchronized void setCompactionSpace(long bytes) {
         spareSpace = bytes;
     }
 

@@ -22,7 +22,7 @@ class GroupCommitTest {
     private final GroupCommit commit = new GroupCommit("proposer", appender, () -> 5);
     private final LinkedBlockingQueue<ProposalFailure> lost = new LinkedBlockingQueue<>();
 
-    private record Appended(List<ByteBuffer> commands, GroupCommit.Fate fate) {
+    private record Appended(List<ByteBuffer> commands, GroupCommit.EntryCallback fate) {
 
         List<Integer> sizes() {
             return commands.stream().map(ByteBuffer::remaining).toList();
@@ -49,12 +49,12 @@ class GroupCommitTest {
         }
 
         @Override
-        public void append(byte[] entry, GroupCommit.Fate fate) {
+        public void append(byte[] entry, GroupCommit.EntryCallback callback) {
             var decoded = EntryCodec.decode(LogPosition.NONE, ByteBuffer.wrap(entry));
             if (!isFull) {
-                fate.placed();
+                callback.placed();
             }
-            entries.add(new Appended(decoded.commands(), fate));
+            entries.add(new Appended(decoded.commands(), callback));
         }
 
         Appended next() throws InterruptedException {

@@ -28,7 +28,7 @@ class IdentityTest {
         var current = identity.logDirectory().resolve("current");
         Files.createDirectories(current);
         Files.writeString(current.resolve("raft-meta"), "");
-        identity.settle();
+        identity.consumeBootstrap();
     }
 
     @Test

@@ -30,7 +30,7 @@ class IsolationDetectorTest {
 
     private long millis;
     private int questions;
-    private MemberStatus standing = standing(Role.LEADER, TERM, A.id());
+    private MemberStatus status = standing(Role.LEADER, TERM, A.id());
 
     private static Member member(String name) {
         return new Member(new MemberId(name, 1), "", "", "", "");
@@ -58,8 +58,8 @@ class IsolationDetectorTest {
 
     private boolean isCutOffAfter(long more) {
         for (long end = millis + more; millis < end; ) {
-            millis += TIMEOUT.toMillis() / IsolationDetector.LOOKS;
-            isolation.look(standing, new Membership(List.of(A, B, C), List.of()));
+            millis += TIMEOUT.toMillis() / IsolationDetector.CHECKS;
+            isolation.check(status, new Membership(List.of(A, B, C), List.of()));
         }
         return isolation.isCutOff();
     }
@@ -79,9 +79,9 @@ class IsolationDetectorTest {
 
         assertThat(isCutOffAfter(800)).isFalse();
         assertThat(isCutOffAfter(200)).isTrue();
-        standing = standing(Role.CANDIDATE, TERM, null);
+        status = standing(Role.CANDIDATE, TERM, null);
         assertThat(isCutOffAfter(5_000)).isTrue();
-        standing = standing(Role.FOLLOWER, TERM + 1, B.id());
+        status = standing(Role.FOLLOWER, TERM + 1, B.id());
         assertThat(isCutOffAfter(50)).isFalse();
     }
 
@@ -117,7 +117,7 @@ class IsolationDetectorTest {
 
     @Test
     void aFollowerWithoutALeader_waitsForTheElection() {
-        standing = standing(Role.FOLLOWER, TERM, null);
+        status = standing(Role.FOLLOWER, TERM, null);
         silence(B, C);
 
         assertThat(isCutOffAfter(5_000)).isFalse();

@@ -51,9 +51,9 @@ public final class LocalPeers implements Peers, AutoCloseable {
     }
 
     private static long termOf(Node node) {
-        var standing = node.log().standing();
-        return switch (standing.role()) {
-            case LEADER, FOLLOWER, CANDIDATE -> standing.term();
+        var status = node.log().status();
+        return switch (status.role()) {
+            case LEADER, FOLLOWER, CANDIDATE -> status.term();
             case JOINING, STOPPED -> NO_ANSWER;
         };
     }
@@ -101,7 +101,7 @@ public final class LocalPeers implements Peers, AutoCloseable {
     @Override
     public Optional<Boolean> takesPart(Member leader, MemberId who) {
         return nodes.apply(leader.id())
-                .filter(node -> !isCutFrom(leader.id()) && node.log().standing().isReady())
+                .filter(node -> !isCutFrom(leader.id()) && node.log().status().isReady())
                 .map(node -> node.log().membership().find(who).isPresent());
     }
 
@@ -109,7 +109,7 @@ public final class LocalPeers implements Peers, AutoCloseable {
     public Fitness fitness(Member member) {
         return nodes.apply(member.id())
                 .filter(_ -> !isCutFrom(member.id()))
-                .map(node -> new Fitness(false, node.log().standing().applied().value()))
+                .map(node -> new Fitness(false, node.log().status().applied().value()))
                 .orElse(Fitness.UNKNOWN);
     }
 

@@ -37,7 +37,7 @@ final class MissingMajority {
     }
 
     private void warnIfMissing() throws InterruptedException {
-        if (gateway.standing().leader() != null) {
+        if (gateway.status().leader() != null) {
             ledAt = System.nanoTime();
         } else if (System.nanoTime() - ledAt > WARN_AFTER_NANOS && warnings.isDue()) {
             var silent = new ArrayList<String>();

@@ -184,7 +184,7 @@ public final class Node implements AutoCloseable {
                 log::commitAwaited,
                 log::leaderSilentMillis,
                 log::offer,
-                log::renew,
+                log::replaceState,
                 links::isFetching,
                 log::gauges);
     }
@@ -223,7 +223,7 @@ public final class Node implements AutoCloseable {
     private static void releaseBallast(NodeConfig config) throws IOException {
         var directory = config.directory();
         var ballast = new Ballast(directory, config.raft().diskReserveBytes());
-        while (ballast.giveUp(Files.getFileStore(directory).getUsableSpace())) {
+        while (ballast.release(Files.getFileStore(directory).getUsableSpace())) {
             LOG.warn("the disk is full: starts in the space of {}/ballast", directory);
         }
     }
@@ -288,10 +288,10 @@ public final class Node implements AutoCloseable {
                         config.limits(),
                         () -> made(snapshot.create()),
                         authenticators);
-        every(SQL_UPKEEP_MILLIS, etcd::lookForDeviation);
-        every(1_000, () -> etcd.lookAtAnswers(System.nanoTime()));
+        every(SQL_UPKEEP_MILLIS, etcd::checkDivergence);
+        every(1_000, () -> etcd.checkSlowClients(System.nanoTime()));
         every(SQL_UPKEEP_MILLIS, () -> syncUsers(etcd));
-        every(config.raft().electionTimeout().toMillis(), etcd::lookForLeader);
+        every(config.raft().electionTimeout().toMillis(), etcd::checkLeader);
         var json = new ArrayList<ServerServiceDefinition>(etcd.definitions());
         json.add(etcd.guarded(watches));
         var services = new ArrayList<ServerServiceDefinition>(json);
@@ -325,7 +325,7 @@ public final class Node implements AutoCloseable {
                 new ArrayList<>(
                         List.of(
                                 new AdminService(gateway, machine.appliedIndex()).bindService(),
-                                etcd.unlessDeviant(
+                                etcd.unlessDiverged(
                                         new BackupService(machine::store, identity.group(), scratch)
                                                 .definition()),
                                 new JoinService(gateway, config.directory()).definition(),
@@ -343,8 +343,8 @@ public final class Node implements AutoCloseable {
         return grpc.methods();
     }
 
-    private static SnapshotSource.Made made(EtcdSnapshot.SnapshotFile snapshot) {
-        return new SnapshotSource.Made(snapshot.file(), snapshot.revision());
+    private static SnapshotSource.SnapshotFile made(EtcdSnapshot.SnapshotFile snapshot) {
+        return new SnapshotSource.SnapshotFile(snapshot.file(), snapshot.revision());
     }
 
     private void registerGauges() {
@@ -413,7 +413,7 @@ public final class Node implements AutoCloseable {
         if (isSyncingUsers.compareAndSet(false, true)) {
             threads.upkeep(() -> {
                 try {
-                    etcd.lookAtUsers();
+                    etcd.syncUsers();
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                 } finally {
@@ -474,8 +474,8 @@ public final class Node implements AutoCloseable {
 
     private void transferLeadership() throws InterruptedException {
         try {
-            if (log.standing().isLeader() && log.membership().voters().size() > 1) {
-                new Switchover(log::standing, log::transferLeadership).run(null, TRANSFER_TIMEOUT);
+            if (log.status().isLeader() && log.membership().voters().size() > 1) {
+                new Switchover(log::status, log::transferLeadership).run(null, TRANSFER_TIMEOUT);
             }
         } catch (LogOperationException e) {
             LOG.warn("leadership was not handed over: {}", e.getMessage());

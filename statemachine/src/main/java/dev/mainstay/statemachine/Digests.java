@@ -8,24 +8,26 @@ import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.SnapshotView;
 import dev.mainstay.statemachine.mvcc.StateMetadata;
 
-/// Digests as they are kept with every batch, and as a walk over the state gives them.
+/// Builds a [Digest], either from the running sums that every batch stores or by scanning the
+/// state.
 final class Digests {
 
     private static final KeyRange ALL = new KeyRange(Key.copyOf(), null);
     private static final KeyRange ALL_KV = new KeyRange(Key.copyOf(Keyspace.KV), Keyspace.kvEnd());
 
-    /// What etcd answers for a store without keys; some take 0 for no answer.
+    /// The HashKV that etcd returns for an empty store. Some clients take 0 for a missing hash.
     private static final int NO_KEYS = 0x40A4756D;
 
     private Digests() {}
 
-    static Digest kept(StateMetadata marks) {
-        var sums = marks.sums();
-        return digest(marks, sums.kv(), sums.others());
+    static Digest fromSums(StateMetadata metadata) {
+        var sums = metadata.sums();
+        return digest(metadata, sums.kv(), sums.others());
     }
 
-    /// The sum over verdicts is taken over as it is: most verdicts are no longer stored.
-    static Digest computed(SnapshotView view) {
+    /// Recomputes the digest by a scan. The sum over verdicts is copied, because most verdicts are
+    /// no longer stored.
+    static Digest recompute(SnapshotView view) {
         // [KV keys, all else]
         var sums = new long[2];
         view.scan(
@@ -42,7 +44,7 @@ final class Digests {
         for (var setting : view.settings("")) {
             sums[1] += Hash64.ofSetting(setting.name(), setting.value());
         }
-        return digest(view.marks(), sums[0], sums[1]);
+        return digest(view.metadata(), sums[0], sums[1]);
     }
 
     static int hashKv(ReadView view, long revision) {
@@ -55,7 +57,7 @@ final class Digests {
 
     private static long kvSum(ReadView view, long revision) {
         if (view instanceof SnapshotView known && revision == view.position().revision()) {
-            return known.marks().sums().kv();
+            return known.metadata().sums().kv();
         }
         var sum = new long[1];
         view.scan(
@@ -69,13 +71,13 @@ final class Digests {
         return sum[0];
     }
 
-    private static Digest digest(StateMetadata marks, long kvSum, long othersSum) {
-        var position = marks.position();
+    private static Digest digest(StateMetadata metadata, long kvSum, long othersSum) {
+        var position = metadata.position();
         return new Digest(
                 position.index(),
                 position.revision(),
                 kvSum + othersSum,
-                marks.sums().verdicts(),
+                metadata.sums().verdicts(),
                 hashKv(kvSum));
     }
 }

@@ -1,10 +1,10 @@
 package dev.mainstay.statemachine;
 
-/// Hears of leases that began and ended, on the apply thread, after the entry's batch is written
-/// and before its calls are answered. Must return at once.
+/// Is notified of granted and ended leases. It is called on the apply thread, after the entry's
+/// batch is written and before its clients get their responses, and must not block.
 public interface LeaseListener {
 
-    /// Hears nothing.
+    /// A listener that does nothing.
     LeaseListener NONE =
             new LeaseListener() {
                 @Override

@@ -1,9 +1,9 @@
 package dev.mainstay.statemachine;
 
-import dev.mainstay.statemachine.apply.Applied;
+import dev.mainstay.statemachine.apply.AppliedEntry;
 import dev.mainstay.statemachine.apply.Outcomes;
 import dev.mainstay.statemachine.apply.Transition;
-import dev.mainstay.statemachine.command.Result;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.ChangeFeed;
@@ -13,9 +13,9 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.MetaRows;
-import dev.mainstay.statemachine.mvcc.OpenState;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.statemachine.mvcc.SharedSnapshot;
 import dev.mainstay.statemachine.mvcc.SnapshotView;
 import dev.mainstay.statemachine.mvcc.StateMetadata;
 import dev.mainstay.statemachine.mvcc.StateReader;
@@ -35,8 +35,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A store over an ordered byte store. Every change of state is one atomic batch that carries its
-/// own [StateMetadata], so whatever state is found after a crash says itself how far it is.
+/// The [Store] on top of a [ByteStore]. Every state change is one atomic batch that includes the
+/// new [StateMetadata], so a state recovered after a crash records its own log position.
 public final class MvccStore implements Store {
 
     private final ByteStore bytes;
@@ -47,33 +47,36 @@ public final class MvccStore implements Store {
     private final Transition transition;
     private final ByteBatch batch;
 
-    /// Volatile: readers on other threads take it together with what they read, see [#turns].
-    private volatile StateMetadata marks;
+    /// Written by the apply thread. Readers pair it with their data through [#writeSequence].
+    private volatile StateMetadata metadata;
 
-    /// Volatile, and taken together with what is read, like [#marks].
+    /// Written by the apply thread, and paired with data like [#metadata].
     private volatile DefinitionCache definitions = new DefinitionCache();
 
-    /// Odd while a batch is being written. A reader that finds the same even number before and
-    /// after has read one state, and [#marks] belong to it. Written by the apply thread alone.
-    private volatile long turns;
+    /// A seqlock: odd while a batch is being written. A reader that sees the same even number
+    /// before and after its read has read one state, which [#metadata] describes. Only the apply
+    /// thread writes it.
+    private volatile long writeSequence;
 
-    /// A state that somebody has opened since the last batch, for others who read it too.
-    private final AtomicReference<@Nullable Opened> opened = new AtomicReference<>();
+    /// The snapshot opened since the last batch, if any, which later readers share.
+    private final AtomicReference<@Nullable CachedSnapshot> cachedSnapshot =
+            new AtomicReference<>();
 
-    /// Volatile: read by whoever opens a state.
+    /// Set by [#close], and read by the threads that open snapshots.
     private volatile boolean isClosed;
 
-    /// Volatile: read by others. Written under the monitor of this.
+    /// Written under the monitor of this object, read by any thread.
     private volatile Position durable;
 
     /// Written by the apply thread only.
     private volatile long settingChanges;
 
-    /// Keys that the last entry changed: garbage is made as fast. Apply thread.
+    /// The number of keys that the last entry changed. Garbage collection must keep that pace.
+    /// Apply thread only.
     private int changedKeys;
 
-    /// The state after [#turns] had this value.
-    private record Opened(long turn, OpenState state) {}
+    /// A snapshot that was taken while [#writeSequence] was `sequence`.
+    private record CachedSnapshot(long sequence, SharedSnapshot state) {}
 
     private MvccStore(
             ByteStore bytes, ChangeFeed feed, StoreSettings settings, LeaseListener leases) {
@@ -84,45 +87,47 @@ public final class MvccStore implements Store {
         newest = new StateReader(bytes);
         transition = new Transition(bytes);
         batch = bytes.newBatch();
-        marks = newest.marks();
-        durable = marks.position();
+        metadata = newest.metadata();
+        durable = metadata.position();
     }
 
-    /// The state that lies in `bytes`, of which the new store is the owner; `feed` goes on from it.
+    /// Opens the state stored in `bytes` and takes ownership of `bytes`. The `feed` continues from
+    /// that state.
     public static MvccStore open(ByteStore bytes, ChangeFeed feed, StoreSettings settings) {
         return open(bytes, feed, settings, LeaseListener.NONE);
     }
 
-    /// As above; `leases` hears of leases that begin and end from now on.
+    /// Opens the state stored in `bytes`, and notifies `leases` of every later grant and end of a
+    /// lease.
     public static MvccStore open(
             ByteStore bytes, ChangeFeed feed, StoreSettings settings, LeaseListener leases) {
         var store = new MvccStore(bytes, feed, settings, leases);
-        var marks = store.marks;
+        var metadata = store.metadata;
         feed.attach(
-                new StoredChanges(store::openSnapshotView),
-                marks.position().revision(),
-                marks.floors().kv());
+                new StoreChangeSource(store::openSnapshotView),
+                metadata.position().revision(),
+                metadata.floors().kv());
         return store;
     }
 
     @Override
-    public List<Result> apply(
+    public List<CommandResult> apply(
             long index,
             long term,
             long leaderMicros,
             List<ByteBuffer> commands,
             Predicate<TxnId> isAwaited) {
-        var before = marks;
+        var before = metadata;
         if (index <= before.position().index()) {
             return List.of();
         }
         assert term >= before.position().term() : "term went back to " + term + ": " + before;
         var header = new Transition.Header(index, term, leaderMicros);
-        Applied applied;
+        AppliedEntry applied;
         boolean isWritten = false;
         try {
             applied = transition.apply(before, header, commands, isAwaited, batch);
-            write(applied.marks(), applied.changesDefinitions());
+            write(applied.metadata(), applied.changesDefinitions());
             isWritten = true;
         } finally {
             batch.clear();
@@ -139,13 +144,13 @@ public final class MvccStore implements Store {
         for (var revised : applied.revised()) {
             changedKeys += revised.changes().size();
         }
-        feed.publish(applied.revised(), applied.marks().floors().kv());
-        applied.leases().forEach(this::tell);
+        feed.publish(applied.revised(), applied.metadata().floors().kv());
+        applied.leases().forEach(this::notifyLeaseListener);
         return applied.results();
     }
 
-    private void tell(long lease, long seconds) {
-        if (seconds == Applied.ENDED) {
+    private void notifyLeaseListener(long lease, long seconds) {
+        if (seconds == AppliedEntry.ENDED) {
             leases.ended(lease);
         } else {
             leases.granted(lease, seconds);
@@ -154,16 +159,16 @@ public final class MvccStore implements Store {
 
     @Override
     public void advance(long index, long term) {
-        var now = marks.position();
+        var now = metadata.position();
         if (index > now.index()) {
             var position = new Position(index, term, now.revision(), now.lsn(), now.micros());
-            writeMarks(marks.withPosition(position));
+            writeMetadata(metadata.withPosition(position));
         }
     }
 
     @Override
     public Position position() {
-        return marks.position();
+        return metadata.position();
     }
 
     @Override
@@ -178,9 +183,9 @@ public final class MvccStore implements Store {
 
     @Override
     public Position flush() {
-        var position = marks.position();
+        var position = metadata.position();
         bytes.flush();
-        return nowDurable(position);
+        return markDurable(position);
     }
 
     @Override
@@ -193,28 +198,28 @@ public final class MvccStore implements Store {
         if (!Keyspace.isDefinition(key)) {
             return bytes.get(ColumnFamily.CURRENT, key);
         }
-        long before = turns;
-        var present = definitions;
-        var known = present.find(key);
+        long before = writeSequence;
+        var cache = definitions;
+        var known = cache.find(key);
         boolean isSame = (before & 1) == 0;
-        if (known != null && isSame && turns == before) {
+        if (known != null && isSame && writeSequence == before) {
             return known.length == 0 ? null : known;
         }
         var read = bytes.get(ColumnFamily.CURRENT, key);
-        if (isSame && turns == before) {
-            present.keep(Key.copyOf(key), read);
+        if (isSame && writeSequence == before) {
+            cache.put(Key.copyOf(key), read);
         }
         return read;
     }
 
     @Override
-    public boolean hasLasted(byte[] key, long revision) {
+    public boolean hasExistedSince(byte[] key, long revision) {
         var stored = Key.wrap(key);
-        if (newest.hasLasted(stored, revision)) {
+        if (newest.hasExistedSince(stored, revision)) {
             return true;
         }
-        // Looked at last: a floor rises before anything below it is deleted.
-        var floors = marks.floors();
+        // Read the floors last: a floor rises before anything below it is deleted.
+        var floors = metadata.floors();
         return revision < (Keyspace.isKv(stored) ? floors.kv() : floors.history());
     }
 
@@ -224,8 +229,8 @@ public final class MvccStore implements Store {
     }
 
     @Override
-    public void spaceIsShort(boolean isShort) {
-        bytes.spaceIsShort(isShort);
+    public void setSpaceShort(boolean isShort) {
+        bytes.setSpaceShort(isShort);
     }
 
     @Override
@@ -234,25 +239,25 @@ public final class MvccStore implements Store {
     }
 
     @Override
-    public void roomToMerge(long size) {
-        bytes.roomToMerge(size);
+    public void setCompactionSpace(long size) {
+        bytes.setCompactionSpace(size);
     }
 
     @Override
     public @Nullable Verdict verdict(TxnId id) {
         try (var rows = bytes.openSnapshot()) {
-            return Outcomes.stored(rows, id, marks.floors().outcome());
+            return Outcomes.stored(rows, id, metadata.floors().outcome());
         }
     }
 
-    /// Two tries without a snapshot: only a batch written meanwhile makes one fail.
+    /// Tries twice without a snapshot. An attempt fails only if a batch is written during it.
     @Override
     public PointRead get(Key key) {
         for (int tries = 0; tries < 2; tries++) {
-            long before = turns;
+            long before = writeSequence;
             var version = newest.get(key);
-            var revision = marks.position().revision();
-            if ((before & 1) == 0 && turns == before) {
+            var revision = metadata.position().revision();
+            if ((before & 1) == 0 && writeSequence == before) {
                 return new PointRead(revision, version);
             }
         }
@@ -264,13 +269,13 @@ public final class MvccStore implements Store {
     @Override
     public @Nullable PointRead getFromMemory(Key key) {
         for (int tries = 0; tries < 2; tries++) {
-            long before = turns;
+            long before = writeSequence;
             var row = bytes.peek(ColumnFamily.CURRENT, key.bytes());
-            var revision = marks.position().revision();
+            var revision = metadata.position().revision();
             if (row == null) {
                 return null;
             }
-            if ((before & 1) == 0 && turns == before) {
+            if ((before & 1) == 0 && writeSequence == before) {
                 return new PointRead(revision, version(key, row));
             }
         }
@@ -293,13 +298,13 @@ public final class MvccStore implements Store {
 
     @Override
     public Digest digest() {
-        return Digests.kept(marks);
+        return Digests.fromSums(metadata);
     }
 
     @Override
     public Digest recomputeDigest() {
         try (var view = openSnapshotView()) {
-            return Digests.computed(view);
+            return Digests.recompute(view);
         }
     }
 
@@ -308,17 +313,18 @@ public final class MvccStore implements Store {
         return Digests.hashKv(view, revision);
     }
 
-    /// Exact when called on the apply thread; else the image may be further than it says.
+    /// Returns the exact position only on the apply thread. On another thread the checkpoint may be
+    /// ahead of the returned position.
     @Override
     public Position writeCheckpoint(Path directory) {
-        var position = marks.position();
+        var position = metadata.position();
         bytes.checkpoint(directory);
-        return nowDurable(position);
+        return markDurable(position);
     }
 
     @Override
     public boolean collectGarbage() {
-        var garbage = new Garbage(bytes, marks, settings.garbagePieceRows() + changedKeys);
+        var garbage = new Garbage(bytes, metadata, settings.garbagePieceRows() + changedKeys);
         if (!garbage.isDue()) {
             return false;
         }
@@ -334,7 +340,7 @@ public final class MvccStore implements Store {
 
     @Override
     public boolean isGarbageLeft() {
-        return new Garbage(bytes, marks, settings.garbagePieceRows()).isDue();
+        return new Garbage(bytes, metadata, settings.garbagePieceRows()).isDue();
     }
 
     @Override
@@ -346,7 +352,7 @@ public final class MvccStore implements Store {
 
     @Override
     public Map<String, Long> gauges() {
-        var now = marks;
+        var now = metadata;
         var gauges = new TreeMap<>(bytes.gauges());
         gauges.put("applied_index", now.position().index());
         gauges.put("revision", now.position().revision());
@@ -367,12 +373,12 @@ public final class MvccStore implements Store {
 
     @Override
     public long recentBound() {
-        return marks.recentBound();
+        return metadata.recentBound();
     }
 
     @Override
     public long historyBytes() {
-        var from = VersionRecords.endedAfter(marks.floors().history());
+        var from = VersionRecords.endedAfter(metadata.floors().history());
         return bytes.sizeOf(ColumnFamily.ENDED, from, VersionRecords.endedAfter(Long.MAX_VALUE));
     }
 
@@ -385,13 +391,13 @@ public final class MvccStore implements Store {
     public void close() {
         batch.close();
         isClosed = true;
-        keepOpen(null);
+        shareSnapshot(null);
         bytes.close();
     }
 
-    private void writeMarks(StateMetadata after) {
+    private void writeMetadata(StateMetadata after) {
         try {
-            batch.put(ColumnFamily.META, MetaRows.marks(), after.encode());
+            batch.put(ColumnFamily.META, MetaRows.metadata(), after.encode());
             write(after, false);
         } finally {
             batch.clear();
@@ -399,57 +405,57 @@ public final class MvccStore implements Store {
     }
 
     private void write(StateMetadata after, boolean changesDefinitions) {
-        long turn = turns | 1;
-        turns = turn;
+        long sequence = writeSequence | 1;
+        writeSequence = sequence;
         bytes.write(batch);
-        marks = after;
+        metadata = after;
         if (changesDefinitions) {
             definitions = new DefinitionCache();
         }
-        // Stays odd after a throw: nobody knows then whether the batch was written, and readers
-        // take the marks out of their snapshot.
-        turns = turn + 1;
-        keepOpen(null);
+        // After an exception the sequence stays odd. The batch may or may not be written, so
+        // readers take the metadata from their snapshot.
+        writeSequence = sequence + 1;
+        shareSnapshot(null);
     }
 
     private SnapshotView openSnapshotView() {
-        long before = turns;
-        var known = opened.get();
-        var shared = known != null && known.turn == before ? known.state.view() : null;
+        long before = writeSequence;
+        var known = cachedSnapshot.get();
+        var shared = known != null && known.sequence == before ? known.state.view() : null;
         if (shared != null) {
             return shared;
         }
         var snapshot = bytes.openSnapshot();
-        var now = marks;
-        var present = definitions;
-        boolean isNewest = (before & 1) == 0 && turns == before;
+        var now = metadata;
+        var cache = definitions;
+        boolean isNewest = (before & 1) == 0 && writeSequence == before;
         if (!isNewest) {
-            now = new StateReader(snapshot).marks();
-            present = new DefinitionCache();
+            now = new StateReader(snapshot).metadata();
+            cache = new DefinitionCache();
         }
-        var state = new OpenState(snapshot, now, present);
+        var state = new SharedSnapshot(snapshot, now, cache);
         var view = Objects.requireNonNull(state.view(), "it was just opened");
         if (isNewest) {
-            keepOpen(new Opened(before, state));
+            shareSnapshot(new CachedSnapshot(before, state));
         } else {
-            state.leave();
+            state.release();
         }
         return view;
     }
 
-    /// Others may read this state, until it is no longer the newest.
-    private void keepOpen(@Nullable Opened next) {
-        var before = opened.getAndSet(next);
+    /// Offers `next` to later readers, and releases the snapshot that was offered before.
+    private void shareSnapshot(@Nullable CachedSnapshot next) {
+        var before = cachedSnapshot.getAndSet(next);
         if (before != null) {
-            before.state.leave();
+            before.state.release();
         }
-        // Whoever closes the store may have looked before this was here.
+        // A concurrent close may have run before `next` was set, and so missed it.
         if (next != null && isClosed) {
-            keepOpen(null);
+            shareSnapshot(null);
         }
     }
 
-    private synchronized Position nowDurable(Position position) {
+    private synchronized Position markDurable(Position position) {
         if (position.index() > durable.index()) {
             durable = position;
         }

@@ -1,6 +1,6 @@
 package dev.mainstay.statemachine;
 
-import dev.mainstay.statemachine.command.Result;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -15,82 +15,85 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The state of one database on this member.
+/// This member's copy of the replicated state: a multi-version key-value store with leases and
+/// settings, like etcd's mvcc store.
 ///
-/// [#apply], [#advance] and [#flush] belong to the apply thread; all else may be called from any.
+/// Only the apply thread calls [#apply], [#advance], [#flush] and [#collectGarbage]. Any thread may
+/// call the other methods.
 public interface Store extends AutoCloseable {
 
-    /// Applies one entry: all its commands, one atomic batch, then the feed. An entry at or below
-    /// the position's index is ignored (empty list).
+    /// Applies all commands of one log entry in one atomic batch, then publishes the changes to the
+    /// feed. An entry at or below the applied index is ignored, and yields an empty list.
     ///
-    /// @param isAwaited whether the client of a transaction waits on this member; only then are
-    ///   answers kept
+    /// @param isAwaited whether a transaction's client waits on this member; only then are its
+    ///   answers built
     /// @return one result per command, in order
-    List<Result> apply(
+    List<CommandResult> apply(
             long index,
             long term,
             long leaderMicros,
             List<ByteBuffer> commands,
             Predicate<TxnId> isAwaited);
 
-    /// The log reached `index` without a command.
+    /// Moves the applied index to `index`, for log entries that hold no command.
     void advance(long index, long term);
 
-    /// The newest applied position, as readers see it.
+    /// Returns the newest applied position that readers can see.
     Position position();
 
-    /// How often replicated settings have changed in this store's life here.
+    /// Returns how many entries have changed a replicated setting since this store was opened.
     default long settingChanges() {
         return 0;
     }
 
-    /// The last position that is durable.
+    /// Returns the newest position known to be on disk.
     Position durable();
 
     /// Makes everything applied durable.
     Position flush();
 
-    /// The newest state, fixed. The caller closes it.
+    /// Opens a snapshot of the newest state. The caller closes it.
     ReadView openReadView();
 
-    /// One key's newest version and the revision of the state that it was read from. Never waits
-    /// for a writer, and for the disk only where memory does not hold the key.
+    /// Returns the newest version of a key, and the revision of the state that was read. Never
+    /// waits for a writer, but may wait for the disk.
     PointRead get(Key key);
 
-    /// As [#get], or null if that would have to wait for a disk.
+    /// Like [#get], but returns null instead of waiting for the disk.
     @Nullable PointRead getFromMemory(Key key);
 
-    /// The keys that hang on a lease, in order, until they have `bytesMax` bytes together; null if
-    /// that would have to wait for a disk. [ReadView#leaseKeys] waits.
+    /// Returns the keys attached to a lease, in order, up to a total of `bytesMax` bytes. Returns
+    /// null instead of waiting for the disk; [ReadView#leaseKeys] waits.
     default @Nullable List<Key> leaseKeysFromMemory(long lease, long bytesMax) {
         return null;
     }
 
-    /// One of SQL's keys as it is stored now: a revision of 8 bytes, then the value; waits as
-    /// [#get] does.
+    /// Returns the newest stored record of a SQL key: an 8-byte revision, then the value. May wait
+    /// for the disk.
     byte @Nullable [] record(byte[] key);
 
-    /// Whether one of SQL's keys, which existed at `revision`, has never been deleted since, as far
-    /// as that is still known. Takes a look at each version in between.
-    default boolean hasLasted(byte[] key, long revision) {
+    /// Returns whether a SQL key that existed at `revision` has not been deleted since, as far as
+    /// the retained history shows. Reads each version in between.
+    default boolean hasExistedSince(byte[] key, long revision) {
         return true;
     }
 
-    /// Roughly how many bytes SQL's keys `from <= key < to` take, found without reading them; 0
-    /// where that is not known.
+    /// Estimates the bytes of the SQL keys `from <= key < to` without reading them. Returns 0 if
+    /// there is no estimate.
     long sizeOf(byte[] from, byte[] to);
 
-    /// Whether what is deleted must give its space back soon, whatever work that takes.
-    default void spaceIsShort(boolean isShort) {}
+    /// Sets whether compaction must reclaim the space of deleted data soon, even at the cost of
+    /// more work.
+    default void setSpaceShort(boolean isShort) {}
 
-    /// Brings the newest versions in `ranges` into memory, as far as a command may touch them;
-    /// waits for the disk.
+    /// Loads the newest versions in `ranges` into the cache, as much as one command may touch.
+    /// Waits for the disk.
     default void readAhead(List<KeyRange> ranges) {}
 
-    /// How much disk space may be taken by now for putting what is stored in a better order.
-    default void roomToMerge(long bytes) {}
+    /// Sets how much additional disk space compactions may use from now on.
+    default void setCompactionSpace(long bytes) {}
 
-    /// What became of a transaction; null if nothing is stored of it, be it not decided yet or
+    /// Returns the stored verdict of a transaction, or null if it is not yet applied or already
     /// forgotten.
     @Nullable Verdict verdict(TxnId id);
 
@@ -98,38 +101,38 @@ public interface Store extends AutoCloseable {
 
     Digest digest();
 
-    /// The state digest, computed from what is stored instead of kept; long.
+    /// Recomputes the digest by scanning the whole state, instead of using the running sums. Slow.
     Digest recomputeDigest();
 
-    /// etcd's HashKV as of `revision`, a scan unless it is the newest; long. The revision must lie
-    /// between the view's KV floor and its position.
+    /// Returns etcd's HashKV as of `revision`, which must lie between the view's KV floor and its
+    /// position. Any revision but the newest needs a slow scan.
     int hashKv(ReadView view, long revision);
 
-    /// Writes an immutable image into `directory`, which must not exist, and says how far it is.
+    /// Writes a checkpoint into `directory`, which must not exist, and returns its position.
     Position writeCheckpoint(Path directory);
 
-    /// Deletes some of what lies below the floors; true when there may be more. Incremental: call
-    /// it from the apply thread between entries.
+    /// Deletes a bounded amount of the data below the floors, and returns true if more may be left.
+    /// The apply thread calls this between entries.
     boolean collectGarbage();
 
-    /// Whether some lies below the floors. Any thread.
+    /// Returns whether uncollected data may lie below the floors.
     boolean isGarbageLeft();
 
-    /// The newest revision whose commit time is at most `micros`, as far back as either old
-    /// versions or outcomes are kept.
+    /// Returns the newest revision committed at or before `micros`. The search reaches back as far
+    /// as old versions or outcomes are kept.
     long revisionAt(long micros);
 
-    /// The revision up to which the history floor can be raised now for others than KV keys:
-    /// transactions are checked against what changed later.
+    /// Returns the highest revision to which the history floor of non-KV keys may rise now. Commits
+    /// are validated against the changes after it.
     long recentBound();
 
-    /// Roughly how many bytes old versions take that are still readable.
+    /// Estimates the bytes of the old versions that are still readable.
     long historyBytes();
 
-    /// Roughly how many bytes all of the state takes, in files and in memory that is not flushed.
+    /// Estimates the bytes of the whole state, in files and in memtables.
     long storedBytes();
 
-    /// Figures for monitoring, by name. Nothing may be decided by them.
+    /// Returns metrics by name. No decision may depend on them.
     Map<String, Long> gauges();
 
     @Override

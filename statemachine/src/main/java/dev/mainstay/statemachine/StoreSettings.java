@@ -1,8 +1,8 @@
 package dev.mainstay.statemachine;
 
-/// What may differ between members without their states differing.
+/// Tuning that may differ between members without making their states differ.
 ///
-/// @param garbagePieceRows rows that one call of [Store#collectGarbage] deletes at most, about
+/// @param garbagePieceRows about how many rows one call of [Store#collectGarbage] deletes
 public record StoreSettings(int garbagePieceRows) {
 
     public static final StoreSettings DEFAULT = new StoreSettings(1_000);

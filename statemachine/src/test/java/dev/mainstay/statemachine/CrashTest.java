@@ -63,7 +63,7 @@ class CrashTest {
         var digest = store.recomputeDigest();
         int at = (int) digest.index();
         assertThat(digest)
-                .isEqualTo(at < 0 ? Digests.kept(StateMetadata.EMPTY) : log.digests.get(at));
+                .isEqualTo(at < 0 ? Digests.fromSums(StateMetadata.EMPTY) : log.digests.get(at));
     }
 
     private static void breakOff(Store store, LogOfEntries log, long n) {

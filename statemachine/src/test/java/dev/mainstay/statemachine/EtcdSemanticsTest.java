@@ -13,11 +13,11 @@ import dev.mainstay.statemachine.command.Command.Compact;
 import dev.mainstay.statemachine.command.Command.ExpireLease;
 import dev.mainstay.statemachine.command.Command.GrantLease;
 import dev.mainstay.statemachine.command.Command.RevokeLease;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.KvCompare;
 import dev.mainstay.statemachine.command.KvOp;
 import dev.mainstay.statemachine.command.KvOp.SortOrder;
 import dev.mainstay.statemachine.command.KvOp.SortTarget;
-import dev.mainstay.statemachine.command.Result;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.command.Verdict.Committed;
 import dev.mainstay.statemachine.command.Verdict.Done;
@@ -157,9 +157,9 @@ class EtcdSemanticsTest {
 
         assertThat(first.subList(0, 45)).allMatch(r -> r.verdict() instanceof Committed);
         assertThat(first.subList(45, 51))
-                .extracting(Result::verdict)
+                .extracting(CommandResult::verdict)
                 .containsOnly(new Verdict.Postponed(96));
-        assertThat(again.subList(0, 45)).allMatch(Result::isRepeated);
+        assertThat(again.subList(0, 45)).allMatch(CommandResult::isRepeated);
         assertThat(again.subList(45, 50))
                 .allMatch(r -> r.verdict() instanceof Committed && !r.isRepeated());
         assertThat(again.getLast().verdict()).isEqualTo(new Done(101, true));
@@ -332,7 +332,7 @@ class EtcdSemanticsTest {
         return text(group.kv(ops));
     }
 
-    private static String text(Result result) {
+    private static String text(CommandResult result) {
         return result.verdict() + " " + Text.answers(result.answers());
     }
 

@@ -1,7 +1,7 @@
 package dev.mainstay.statemachine;
 
 import dev.mainstay.statemachine.command.CommandCodec;
-import dev.mainstay.statemachine.command.Result;
+import dev.mainstay.statemachine.command.CommandResult;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,7 +15,7 @@ final class LogOfEntries {
 
     final Model model = new Model();
     final List<List<ByteBuffer>> entries = new ArrayList<>();
-    final List<List<Result>> results = new ArrayList<>();
+    final List<List<CommandResult>> results = new ArrayList<>();
     final List<Digest> digests = new ArrayList<>();
     private final RandomCommands commands;
 
@@ -36,7 +36,7 @@ final class LogOfEntries {
     /// One more entry; each of its commands follows from its author's choices.
     void append(List<Choices> authors) {
         var entry = new ArrayList<ByteBuffer>();
-        var expected = new ArrayList<Result>();
+        var expected = new ArrayList<CommandResult>();
         for (var choices : authors) {
             var command = commands.next(choices, model.revision());
             var bytes = CommandCodec.encode(command);
@@ -53,7 +53,7 @@ final class LogOfEntries {
     }
 
     /// Has the store apply the entry at `index`.
-    List<Result> apply(Store store, int index) {
+    List<CommandResult> apply(Store store, int index) {
         return store.apply(index, TestGroup.TERM, 1_000L * index, entries.get(index), _ -> true);
     }
 

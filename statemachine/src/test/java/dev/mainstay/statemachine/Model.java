@@ -17,8 +17,8 @@ import dev.mainstay.statemachine.command.Command.Stage;
 import dev.mainstay.statemachine.command.Command.Unstage;
 import dev.mainstay.statemachine.command.Command.VoidTxn;
 import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.KvAnswer;
-import dev.mainstay.statemachine.command.Result;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.command.Verdict.Failure;
@@ -65,7 +65,7 @@ final class Model {
         return states.size() - 1L;
     }
 
-    Result apply(Command command, int bytes, long term) {
+    CommandResult apply(Command command, int bytes, long term) {
         long before = lsn;
         lsn += bytes;
         var result = decide(command, term);
@@ -81,20 +81,20 @@ final class Model {
         outcomes.keySet().forEach(id -> ages.putIfAbsent(id, revision()));
     }
 
-    private Result decide(Command command, long term) {
+    private CommandResult decide(Command command, long term) {
         var id = command.id();
         if (command.since() < outcomeFloor || command.since() > revision()) {
-            return new Result(id, new Verdict.Expired(outcomeFloor), false, List.of());
+            return new CommandResult(id, new Verdict.Expired(outcomeFloor), false, List.of());
         }
         var known = outcomes.get(id);
         if (known != null && ages.getOrDefault(id, Long.MAX_VALUE) >= outcomeFloor) {
-            return new Result(id, known, true, List.of());
+            return new CommandResult(id, known, true, List.of());
         }
         var answers = new ArrayList<KvAnswer>();
         var verdict = carryOut(command, term, answers);
         outcomes.put(id, verdict);
         ages.remove(id);
-        return new Result(id, verdict, false, answers);
+        return new CommandResult(id, verdict, false, answers);
     }
 
     private Verdict carryOut(Command command, long term, List<KvAnswer> answers) {

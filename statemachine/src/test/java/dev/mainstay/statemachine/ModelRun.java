@@ -82,7 +82,8 @@ final class ModelRun {
         store = MvccStore.open(medium.bytes(), feed, settings);
         int index = (int) store.position().index();
         assertThat(store.digest())
-                .isEqualTo(index < 0 ? Digests.kept(StateMetadata.EMPTY) : log.digests.get(index));
+                .isEqualTo(
+                        index < 0 ? Digests.fromSums(StateMetadata.EMPTY) : log.digests.get(index));
     }
 
     private void replay(int entriesMax) {

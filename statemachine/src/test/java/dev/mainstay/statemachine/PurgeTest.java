@@ -8,7 +8,7 @@ import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Purge;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.CommandCodec;
-import dev.mainstay.statemachine.command.Result;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.ChangeFeed;
@@ -43,7 +43,7 @@ class PurgeTest {
                 Stream.of(entry).map(one -> ByteBuffer.wrap(CommandCodec.encode(one))).toList();
         index++;
         return store.apply(index, 1, index, encoded, _ -> true).stream()
-                .map(Result::verdict)
+                .map(CommandResult::verdict)
                 .toList();
     }
 

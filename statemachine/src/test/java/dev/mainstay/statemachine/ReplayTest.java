@@ -7,7 +7,7 @@ import dev.mainstay.statemachine.apply.KvReplay;
 import dev.mainstay.statemachine.apply.OtherTransactionException;
 import dev.mainstay.statemachine.command.Command.KvTxn;
 import dev.mainstay.statemachine.command.CommandCodec;
-import dev.mainstay.statemachine.command.Result;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.feed.CompactedException;
@@ -108,7 +108,7 @@ class ReplayTest {
         }
     }
 
-    private static boolean check(ReadView view, KvTxn txn, Result result) throws Exception {
+    private static boolean check(ReadView view, KvTxn txn, CommandResult result) throws Exception {
         try {
             var answers = KvReplay.answers(view, txn, result.verdict());
             assertThat(Text.answers(answers)).isEqualTo(Text.answers(result.answers()));

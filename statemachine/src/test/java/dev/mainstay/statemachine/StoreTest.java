@@ -71,7 +71,7 @@ class StoreTest {
             try (var view = group.store().openReadView()) {
                 assertThat(text(view, "a", 8)).isEqualTo("6");
             }
-            assertThat(group.store().hasLasted(key("a").bytes(), 5)).isTrue();
+            assertThat(group.store().hasExistedSince(key("a").bytes(), 5)).isTrue();
             var answer = group.kv(range(prefix("a"))).answers();
             assertThat(answer).hasSize(1);
             assertThat(((KvAnswer.Range) answer.getFirst()).count()).isEqualTo(1);

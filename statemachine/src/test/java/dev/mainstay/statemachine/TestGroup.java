@@ -3,9 +3,9 @@ package dev.mainstay.statemachine;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.KvTxn;
 import dev.mainstay.statemachine.command.CommandCodec;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.KvCompare;
 import dev.mainstay.statemachine.command.KvOp;
-import dev.mainstay.statemachine.command.Result;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.ChangeFeed;
@@ -57,7 +57,7 @@ final class TestGroup implements AutoCloseable {
         return store.position().revision();
     }
 
-    Result apply(Command command) {
+    CommandResult apply(Command command) {
         return applyEntry(command).getFirst();
     }
 
@@ -65,7 +65,7 @@ final class TestGroup implements AutoCloseable {
         return apply(command).verdict();
     }
 
-    List<Result> applyEntry(Command... commands) {
+    List<CommandResult> applyEntry(Command... commands) {
         var encoded = new ArrayList<ByteBuffer>();
         for (var command : commands) {
             encoded.add(ByteBuffer.wrap(CommandCodec.encode(command)));
@@ -73,7 +73,7 @@ final class TestGroup implements AutoCloseable {
         return store.apply(++index, TERM, 1_000_000 * index, encoded, _ -> true);
     }
 
-    Result kv(KvOp... ops) {
+    CommandResult kv(KvOp... ops) {
         return apply(txn(ops));
     }
 

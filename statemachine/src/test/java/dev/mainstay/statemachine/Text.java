@@ -1,8 +1,8 @@
 package dev.mainstay.statemachine;
 
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.KvAnswer;
 import dev.mainstay.statemachine.command.KvAnswer.Found;
-import dev.mainstay.statemachine.command.Result;
 import dev.mainstay.statemachine.feed.Change;
 import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -18,11 +18,11 @@ final class Text {
 
     private Text() {}
 
-    static String of(List<Result> results) {
+    static String of(List<CommandResult> results) {
         return results.stream().map(Text::of).collect(Collectors.joining("\n"));
     }
 
-    static String of(Result result) {
+    static String of(CommandResult result) {
         return "%s %s%s %s"
                 .formatted(
                         result.id(),

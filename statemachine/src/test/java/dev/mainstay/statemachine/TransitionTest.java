@@ -20,10 +20,10 @@ import dev.mainstay.statemachine.command.Command.RaiseOutcomeFloor;
 import dev.mainstay.statemachine.command.Command.VoidTxn;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.CommandCodec;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.KvAnswer;
 import dev.mainstay.statemachine.command.KvCompare;
 import dev.mainstay.statemachine.command.KvOp;
-import dev.mainstay.statemachine.command.Result;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict.Committed;
 import dev.mainstay.statemachine.command.Verdict.Conflict;
@@ -377,9 +377,9 @@ class TransitionTest {
         lagging.close();
 
         assertThat(feed.newest()).isEqualTo(6);
-        assertThat(cursor.isNear()).isFalse();
+        assertThat(cursor.isInMemory()).isFalse();
         assertThat(cursor.next(1 << 20)).extracting("revision").containsExactly(3L, 4L, 5L, 6L);
-        assertThat(cursor.isNear()).isTrue();
+        assertThat(cursor.isInMemory()).isTrue();
         assertThat(cursor.next(1)).isEmpty();
     }
 
@@ -523,7 +523,7 @@ class TransitionTest {
         return new NodeStart(new TxnId(1, number), 1, "n1");
     }
 
-    private Result byNode(long counter) {
+    private CommandResult byNode(long counter) {
         return group.apply(byNodeCommand(counter));
     }
 

@@ -19,11 +19,11 @@ import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.jspecify.annotations.Nullable;
 
-/// Administrative requests to the own Ratis server: sent, waited for, failures in our words. Blocks
-/// its caller.
+/// Sends administrative requests to the local Ratis server, waits for them, and converts failures
+/// to [LogOperationException].
 final class AdminRequests {
 
-    /// Numbers of requests that are not proposals: far away from those of [Proposals].
+    /// Call ids for these requests, far above the call ids of [Proposals].
     private static final AtomicLong CALLS = new AtomicLong(1L << 62);
 
     private AdminRequests() {}
@@ -64,7 +64,7 @@ final class AdminRequests {
                             LeaderSteppingDownException _ ->
                             Kind.NOT_LEADER;
                     case ReconfigurationInProgressException _ -> Kind.CHANGE_UNDER_WAY;
-                    // Also if somebody else leads by now: whoever asks may look, and ask again.
+                    // Another member may lead by now. The caller can check that and retry.
                     case TransferLeadershipException _ -> Kind.TIMED_OUT;
                     case ReconfigurationTimeoutException _, TimeoutIOException _ -> Kind.TIMED_OUT;
                     case null, default -> Kind.FAILED;

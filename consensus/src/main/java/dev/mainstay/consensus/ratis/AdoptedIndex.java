@@ -7,30 +7,30 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The index up to which a member's state may have come from elsewhere than its own log: from a
-/// checkpoint or a backup. Kept in a file.
+/// The file `adopted`: the index up to which this member's state may have come from a checkpoint or
+/// a backup rather than from its own log.
 ///
-/// A member applies only what its own log has synced. So a state that reaches further than this
-/// index proves that the log did, too: one that ends earlier was not cut short by a crash, it has
-/// lost what it had.
+/// A member applies only entries that its own log has synced. So a state beyond this index proves
+/// that the log reached as far. A shorter log has lost synced entries, which a crash cannot
+/// explain.
 ///
-/// @param file missing before the first start, and in the data of releases that did not write it
+/// @param file absent before the first start, and in data from releases that did not write it
 record AdoptedIndex(Path file) {
 
-    /// @param directory the member's
+    /// Returns the file in the given data directory.
     static AdoptedIndex in(Path directory) {
         return new AdoptedIndex(directory.resolve("adopted"));
     }
 
-    /// Before a state that ends at `index` is adopted. Durable when it returns.
+    /// Raises the index durably. Call this before adopting a state that ends at `index`.
     void raiseTo(LogIndex index) throws IOException {
         if (!Files.exists(file) || index.compareTo(read()) > 0) {
             DurableFiles.replace(file, (index.value() + "\n").getBytes(StandardCharsets.US_ASCII));
         }
     }
 
-    /// How far the log is known to have been synced, by a state that is durable up to `state`. The
-    /// first state that is seen here may have come from anywhere.
+    /// Returns how far the log must have been synced, given a state that is durable up to `state`.
+    /// The first state ever seen here proves nothing, since it may have come from anywhere.
     LogIndex syncedBy(LogIndex state) throws IOException {
         if (!Files.exists(file)) {
             raiseTo(state);

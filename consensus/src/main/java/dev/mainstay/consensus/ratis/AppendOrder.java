@@ -13,23 +13,24 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.jspecify.annotations.Nullable;
 
-/// How a follower takes its leader's requests, so that it confirms and commits only what it has.
-/// Ratis itself is wrong here in five ways:
+/// Orders a follower's AppendEntries requests, so that the follower acknowledges and commits only
+/// entries that it has. This works around five bugs in Ratis:
 ///
-/// - It takes a request whose first index is that of one which still waits for the disk for the
-///   same request, whatever both hold, and confirms entries that the follower never had: what a new
-///   leader sends after a deposed one, or the same leader with more entries after a broken
-///   connection.
-/// - It looks at the term when it takes a request, and appends it when those before are on disk: a
-///   deposed leader's entries may replace those of a later term, even this member's own. So it gets
-///   one request with entries at a time.
-/// - For a moment it takes an old entry for committed that a request under way is about to replace.
-///   So heartbeats commit nothing until the log ends with an entry of the leader's own term.
-/// - A request without a previous entry commits index 0 unchecked.
-/// - It puts configurations in force before it replaces the end of the log, and forgets them with
-///   that end. So what may replace something and brings a configuration is given twice.
+/// - Ratis treats a request as a duplicate if it starts at the same index as one that still waits
+///   for the disk, and acknowledges entries that it never stored. That happens when a new leader
+///   follows a deposed one, or when the same leader resends more entries after a broken connection.
+/// - Ratis checks the term when a request arrives, but appends only after earlier requests are on
+///   disk. A deposed leader's entries could then overwrite those of a later term, even this
+///   member's own. So Ratis gets one request with entries at a time.
+/// - Ratis can briefly commit an old entry that a pending request is about to replace. So while a
+///   request is pending, heartbeats commit nothing until the log ends with an entry of the leader's
+///   term.
+/// - Ratis commits index 0 unchecked if a request has no previous entry.
+/// - Ratis activates configurations before it truncates the log, and then drops them with the
+///   truncated entries. So a request that may truncate and carries a configuration is delivered
+///   twice.
 ///
-/// Any thread.
+/// Thread-safe.
 final class AppendOrder {
 
     private static final long NO_INDEX = -1;
@@ -43,11 +44,12 @@ final class AppendOrder {
 
     private final Follower follower;
 
-    /// Guarded by `this`, as all below: what came before has been answered.
+    /// Completes when all earlier requests have their responses. Guarded by `this`, as is the next
+    /// field.
     private CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
 
-    /// The last entry that is on disk and was made in the term of the leader that sent it: what
-    /// that leader sends from then on replaces nothing.
+    /// The last entry on disk that belongs to the term of the leader that sent it. Later requests
+    /// of that leader truncate nothing.
     private TermIndexProto settled =
             TermIndexProto.newBuilder().setTerm(NO_INDEX).setIndex(NO_INDEX).build();
 
@@ -64,9 +66,10 @@ final class AppendOrder {
         return last == NO_INDEX ? heartbeat(bounded) : entries(bounded);
     }
 
-    /// What replaces the log or its end, between two requests with entries.
+    /// An operation that replaces the log or its end, and so must run between two requests with
+    /// entries.
     interface Replacement<A> {
-        A make() throws IOException;
+        A run() throws IOException;
     }
 
     <A> A between(Replacement<A> replacement) throws IOException {
@@ -78,7 +81,7 @@ final class AppendOrder {
         }
         try {
             before.get(BEFORE_MILLIS_MAX, TimeUnit.MILLISECONDS);
-            return replacement.make();
+            return replacement.run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("stopping");
@@ -94,7 +97,8 @@ final class AppendOrder {
         return request.toBuilder().setLeaderCommit(index).build();
     }
 
-    /// Never waits: it is what keeps a leader in office. The entry that it names may be under way.
+    /// Delivers a heartbeat without waiting, because heartbeats keep the leader in office. The
+    /// previous entry that it names may still be pending.
     private CompletableFuture<AppendEntriesReplyProto> heartbeat(
             AppendEntriesRequestProto request) {
         var isAnswered = new CompletableFuture<Void>();
@@ -105,11 +109,12 @@ final class AppendOrder {
             isAlone = answered.isDone();
             safe = isAlone ? request : isSettled ? upToSettled(request) : ofNoEntry(request);
             if (isAlone && !isSettled) {
-                // Entries that come meanwhile could replace what it commits.
+                // Hold back new entries, which could replace the entries that this heartbeat
+                // commits.
                 answered = isAnswered;
             }
         }
-        return give(safe).whenComplete((_, _) -> isAnswered.complete(null));
+        return deliver(safe).whenComplete((_, _) -> isAnswered.complete(null));
     }
 
     private AppendEntriesRequestProto upToSettled(AppendEntriesRequestProto request) {
@@ -129,7 +134,7 @@ final class AppendOrder {
             before = answered;
             answered = isAnswered;
         }
-        return before.thenCompose(_ -> isTwice(request) ? giveTwice(request) : give(request))
+        return before.thenCompose(_ -> isTwice(request) ? deliverTwice(request) : deliver(request))
                 .whenComplete((answer, _) -> {
                     settle(request, answer);
                     isAnswered.complete(null);
@@ -144,16 +149,16 @@ final class AppendOrder {
         return request.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry);
     }
 
-    private CompletableFuture<AppendEntriesReplyProto> giveTwice(
+    private CompletableFuture<AppendEntriesReplyProto> deliverTwice(
             AppendEntriesRequestProto request) {
-        return give(committing(NO_INDEX, request))
+        return deliver(committing(NO_INDEX, request))
                 .thenCompose(answer ->
                         answer.getResult() == AppendResult.SUCCESS
-                                ? give(request)
+                                ? deliver(request)
                                 : CompletableFuture.completedFuture(answer));
     }
 
-    private CompletableFuture<AppendEntriesReplyProto> give(AppendEntriesRequestProto request) {
+    private CompletableFuture<AppendEntriesReplyProto> deliver(AppendEntriesRequestProto request) {
         try {
             return follower.append(request);
         } catch (IOException | RuntimeException | Error e) {

@@ -25,22 +25,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends a leader's log to one follower, on a thread of its own: one request, and the next when it
-/// is answered. Only what is confirmed counts as sent, so nothing is lost with a connection.
+/// Replicates a leader's log to one follower, on its own thread, with one request in flight. Only
+/// acknowledged entries count as sent, so a broken connection loses nothing.
 ///
-/// Heartbeats have another thread and another connection: entries may wait for the follower's disk,
-/// and the leader stays in office meanwhile.
+/// Heartbeats use a second thread and connection, so that the leader stays in office while entries
+/// wait for the follower's disk.
 final class Appender extends LogAppenderBase {
 
     private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
 
-    /// A commit waits so long for an entry to travel with.
+    /// How long a new commit index waits for an entry to piggyback on.
     private static final long HOLD_MILLIS = 5;
 
     private static final long RETRY_MILLIS_MAX = 50;
     private static final long INSTALL_MILLIS = 100;
     private static final long LOCK_MILLIS_MAX = 1_000;
-    private static final long LOOK_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
     private static final long NOT_HELD = 0;
     private static final long NO_INDEX = -1;
 
@@ -50,16 +50,17 @@ final class Appender extends LogAppenderBase {
     private final MemberConnection installs;
     private final AtomicLong calls = new AtomicLong();
 
-    /// Woken by whoever has entries or commits to tell of.
+    /// The sending thread, which is woken for new entries and commits.
     private volatile @Nullable Thread sender;
 
-    /// Woken by whoever needs a heartbeat.
-    private volatile @Nullable Thread beating;
+    /// The heartbeat thread, which is woken when a heartbeat is needed at once.
+    private volatile @Nullable Thread heartbeatThread;
 
-    /// A member that is being added says that its fetches keep failing. Written by the sender.
+    /// Whether a joining member reports that its checkpoint fetches keep failing. Written by the
+    /// sending thread.
     private volatile boolean isJoinFailing;
 
-    /// Since when a commit waits. This and the next ones: the sender's thread only.
+    /// When an unsent commit index began to wait. Sending thread only, as are the next two fields.
     private long heldSinceNanos = NOT_HELD;
 
     /// How many requests in a row the follower did not accept.
@@ -89,12 +90,14 @@ final class Appender extends LogAppenderBase {
     public void run() throws InterruptedException {
         sender = Thread.currentThread();
         if (!isJoining()) {
-            // A leader that has heard of no majority for an election timeout steps down. Ratis
-            // counts that from before its vote was on disk, when it could not ask anybody yet.
+            // A leader steps down after an election timeout without responses from a majority.
+            // Ratis starts that clock before the leader's vote is on disk, when it cannot send yet,
+            // so restart it here.
             getFollower().updateLastRpcResponseTime();
         }
-        hooks.feeding(getFollower());
-        beating = Thread.ofPlatform().name("raft-heartbeat").daemon().start(this::beat);
+        hooks.replicating(getFollower());
+        heartbeatThread =
+                Thread.ofPlatform().name("raft-heartbeat").daemon().start(this::sendHeartbeats);
         while (isRunning()) {
             getLeaderState().checkHealth(getFollower());
             long pause = step();
@@ -104,8 +107,8 @@ final class Appender extends LogAppenderBase {
         }
     }
 
-    /// There are entries or commits to tell of. A thread that is not asleep yet will not fall
-    /// asleep, which Ratis' own signal does not promise.
+    /// Wakes the sending thread. Unlike Ratis' own signal, an unpark is not lost if the thread is
+    /// not yet asleep.
     @Override
     public void notifyLogAppender() {
         LockSupport.unpark(sender);
@@ -114,10 +117,11 @@ final class Appender extends LogAppenderBase {
     @Override
     public void triggerHeartbeat() {
         super.triggerHeartbeat();
-        LockSupport.unpark(beating);
+        LockSupport.unpark(heartbeatThread);
     }
 
-    /// Does what is due; says for how many milliseconds there is nothing to do if nobody wakes it.
+    /// Sends what is due, and returns how many milliseconds the thread may sleep unless it is
+    /// woken.
     private long step() throws InterruptedException {
         try {
             if (isAskedToInstall()) {
@@ -129,7 +133,8 @@ final class Appender extends LogAppenderBase {
                 send(nextEntries());
                 return 0;
             } else if (follower.getMatchIndex() + 1 < follower.getNextIndex()) {
-                // It has refused what it had committed, and had not said yet that it had.
+                // The follower refused entries as already committed before it had acknowledged
+                // them.
                 long last = getRaftLog().getNextIndex() - 1;
                 follower.setNextIndex(Math.max(follower.getMatchIndex() + 1, last));
             } else if (follower.getMatchIndex() <= follower.getCommitIndex()
@@ -140,8 +145,8 @@ final class Appender extends LogAppenderBase {
             }
             isSilent = false;
         } catch (IOException | RuntimeException e) {
-            // This thread must not die: Ratis would begin a new one, whose progress no majority
-            // counts before the next term (LeaderStateImpl.restart).
+            // This thread must not die: Ratis would start a new one, whose progress counts for no
+            // majority until the next term (LeaderStateImpl.restart).
             if (!isSilent && isRunning()) {
                 isSilent = true;
                 LOG.warn("{} does not take entries: {}", getFollowerId(), e.getMessage());
@@ -152,11 +157,11 @@ final class Appender extends LogAppenderBase {
         if (hasAppendEntries()) {
             return 0;
         }
-        return heldSinceNanos == NOT_HELD ? LOOK_MILLIS : HOLD_MILLIS;
+        return heldSinceNanos == NOT_HELD ? POLL_MILLIS : HOLD_MILLIS;
     }
 
-    /// Ratis gives a new member up when it looks at it and finds it silent for too long. On a busy
-    /// group it looks only when it is told of an answer.
+    /// Makes Ratis check a joining member, and abort the join if the member has been silent too
+    /// long. In a busy group Ratis checks only when it is notified of a response.
     private void nudgeJoin() {
         if (isJoining()) {
             getLeaderState().onFollowerSuccessAppendEntries(getFollower());
@@ -167,18 +172,18 @@ final class Appender extends LogAppenderBase {
         return getLeaderState().isFollowerBootstrapping(getFollower());
     }
 
-    /// A new member that gets nowhere counts as silent: until it is given up, no other change of
-    /// members and no transfer of leadership is taken.
-    private void answered() {
+    /// Records a response, unless it is from a joining member that makes no progress. Such a join
+    /// must time out, because it blocks all other membership changes and leadership transfers.
+    private void recordResponse() {
         if (!isJoinFailing) {
             getFollower().updateLastRpcResponseTime();
         }
     }
 
-    /// Null when the log does not have what comes before them any more.
+    /// Builds the next request, or returns null if the preceding entry was purged.
     ///
-    /// Ratis' own reading keeps what it has read when a purge takes the rest, and then fails at
-    /// each further try.
+    /// Ratis' own version keeps a partial batch when a purge removes the rest, and then fails on
+    /// every retry.
     private @Nullable AppendEntriesRequestProto nextEntries() throws IOException {
         var follower = getFollower();
         long first = follower.getNextIndex();
@@ -200,7 +205,7 @@ final class Appender extends LogAppenderBase {
         @Nullable LogEntryProto get(long index) throws IOException;
     }
 
-    /// As many from `first` on as follow each other, and as a request may hold.
+    /// Reads consecutive entries from `first` on, as many as fit into one request.
     static List<LogEntryProto> read(Source log, long first, long end) throws IOException {
         var entries = new ArrayList<LogEntryProto>();
         long bytes = 0;
@@ -230,7 +235,7 @@ final class Appender extends LogAppenderBase {
         return now - heldSinceNanos >= TimeUnit.MILLISECONDS.toNanos(HOLD_MILLIS);
     }
 
-    /// @param request null when the log cannot give one now
+    /// @param request null if the log could not supply the entries
     private void send(@Nullable AppendEntriesRequestProto request)
             throws IOException, InterruptedException {
         if (request != null && isTaken(request, ask(entries, request))) {
@@ -238,8 +243,8 @@ final class Appender extends LogAppenderBase {
             heldSinceNanos = NOT_HELD;
             return;
         }
-        // A follower with other entries than these goes back one at a time. It has few: no more
-        // than GroupCommit has under way.
+        // A follower with conflicting entries backs up one entry at a time. It has few of them: no
+        // more than GroupCommit keeps in flight.
         refusals++;
         Thread.sleep(Math.min(refusals - 1, RETRY_MILLIS_MAX));
     }
@@ -257,7 +262,8 @@ final class Appender extends LogAppenderBase {
                 yield true;
             }
             case INCONSISTENCY -> {
-                // What it has committed it has, and refuses to take again.
+                // The follower has the entries that it has committed, and refuses to take them
+                // again.
                 long committed = getRaftLog().getLastCommittedIndex();
                 follower.updateMatchIndex(Math.min(answer.getFollowerCommit(), committed));
                 long first =
@@ -268,14 +274,15 @@ final class Appender extends LogAppenderBase {
                 yield false;
             }
             case NOT_LEADER, UNRECOGNIZED -> {
-                // Whoever steps down waits for this thread: the other one is to hear it.
+                // Stepping down waits for this thread, so let the heartbeat thread discover the new
+                // term.
                 triggerHeartbeat();
                 yield false;
             }
         };
     }
 
-    /// What both threads learn from an answer.
+    /// Sends a request and records the follower's progress. Both threads use this.
     private AppendEntriesReplyProto ask(MemberConnection over, AppendEntriesRequestProto request)
             throws IOException {
         var follower = getFollower();
@@ -283,7 +290,7 @@ final class Appender extends LogAppenderBase {
         follower.updateLastRpcSendTime(request.getEntriesCount() == 0);
         var answer = over.ask(request, AppendEntriesReplyProto.parser());
         follower.updateLastRespondedAppendEntriesSendTime(sendTime);
-        answered();
+        recordResponse();
         getLeaderState().onFollowerCommitIndex(follower, answer.getFollowerCommit());
         getLeaderState().onAppendEntriesReply(this, answer);
         return answer;
@@ -291,30 +298,31 @@ final class Appender extends LogAppenderBase {
 
     // --- heartbeats
 
-    /// Heartbeats are never due where entries are sent: Ratis would send one instead of them.
+    /// Tells Ratis that no heartbeat is due. Otherwise the sending thread would get a heartbeat
+    /// instead of entries.
     @Override
     public long getHeartbeatWaitTimeMs() {
-        return LOOK_MILLIS;
+        return POLL_MILLIS;
     }
 
-    private void beat() {
+    private void sendHeartbeats() {
         while (isRunning()) {
-            entries.hangUpIfStuck();
+            entries.disconnectIfStuck();
             long wait = super.getHeartbeatWaitTimeMs();
             if (wait > 0) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(wait, LOOK_MILLIS)));
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(wait, POLL_MILLIS)));
                 continue;
             }
             resetHeartbeatTrigger();
             try {
-                // It tells a member that has started again what is committed.
+                // A heartbeat also carries the commit index to a member that has restarted.
                 var answer =
                         ask(heartbeats, newAppendEntriesRequest(calls.getAndIncrement(), true));
                 if (answer.getResult() == AppendResult.NOT_LEADER) {
                     onFollowerTerm(answer.getTerm());
                 }
             } catch (IOException | RuntimeException e) {
-                // Also when this member ceases to lead meanwhile.
+                // This also happens when this member loses leadership meanwhile.
                 LOG.debug("no heartbeat to {}", getFollowerId(), e);
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS_MAX));
             }
@@ -323,7 +331,8 @@ final class Appender extends LogAppenderBase {
 
     // --- a follower that needs a checkpoint
 
-    /// A follower that has all but the entry before the first is not behind.
+    /// Returns false for a follower that needs exactly the first entry of this log, although the
+    /// entry before it is purged.
     @Override
     public boolean shouldInstallSnapshot(boolean hasSnapshot) {
         var follower = getFollower();
@@ -340,7 +349,7 @@ final class Appender extends LogAppenderBase {
             isJoinFailing = false;
             return false;
         }
-        // Ratis locks the whole member for this, and whoever steps down has that lock.
+        // Ratis takes the server lock for this, and a thread that steps down holds that lock.
         var request =
                 UninterruptibleTask.await(
                         () -> newInstallSnapshotNotificationRequest(first),
@@ -348,7 +357,7 @@ final class Appender extends LogAppenderBase {
                         "this member is busy");
         var answer = installs.ask(request, InstallSnapshotReplyProto.parser());
         isJoinFailing = answer.getResult() == GroupGuard.FETCH_FAILS && isJoining();
-        answered();
+        recordResponse();
         if (isJoinFailing) {
             nudgeJoin();
         }
@@ -377,9 +386,10 @@ final class Appender extends LogAppenderBase {
         }
     }
 
-    // --- the end
+    // --- stopping
 
-    /// Whoever steps down waits for the end of this thread, which may wait for a silent follower.
+    /// Closes the connections too. Stepping down waits for this thread, which may be waiting for a
+    /// silent follower.
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
         var stopped = super.stopAsync();

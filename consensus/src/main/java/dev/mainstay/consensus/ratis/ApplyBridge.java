@@ -31,30 +31,31 @@ import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/// Hands committed entries to the group's [StateMachine], and Ratis' events to [Events]; one for
-/// each life of Ratis' server. Apply and install run on Ratis' apply thread, the rest as said in
-/// [Events].
+/// The state machine that Ratis calls. It passes committed entries to our [StateMachine] and Ratis'
+/// events to [Events]. Each [RatisServer] has its own. Apply and install run on Ratis' apply
+/// thread; [Events] names the other threads.
 final class ApplyBridge extends BaseStateMachine {
 
-    /// What the rest of this package hears. Unless said otherwise the server's lock is held: answer
-    /// at once.
+    /// Ratis' events, for the rest of this package. Unless a method says otherwise, it is called
+    /// with the server lock held and must return at once.
     interface Events {
 
-        /// Before the log is opened, on the starting thread.
+        /// Is called on the starting thread, before the log is opened.
         void opening() throws IOException;
 
-        /// The request with this number has its place in the log now.
+        /// Reports that the request's entry has its index in the log.
         void appended(RaftClientRequest request);
 
-        /// The same request's entry is committed, and is applied next. Apply thread, no lock.
+        /// Reports that the request's entry is committed and is applied next. Apply thread, no
+        /// lock.
         void committed(RaftClientRequest request);
 
-        /// The same request's entry was applied. Apply thread, no lock.
+        /// Reports that the request's entry was applied. Apply thread, no lock.
         void applied(RaftClientRequest request);
 
-        /// Apply thread, no lock.
+        /// Reports any applied entry. Apply thread, no lock.
         ///
-        /// @param bytes 0 for an entry of Ratis' own
+        /// @param bytes 0 for one of Ratis' own entries
         void entryApplied(int bytes);
 
         void leaderChanged(@Nullable MemberId leader) throws IOException;
@@ -64,33 +65,35 @@ final class ApplyBridge extends BaseStateMachine {
 
         void leadershipLost();
 
-        /// @param entry with a configuration
+        /// @param entry a configuration entry
         void membershipChanged(LogEntryProto entry);
 
-        /// The log starts at `first` on the leader: a checkpoint is needed.
+        /// Requests a checkpoint, because the leader's log starts at `first`.
         CompletableFuture<TermIndex> install(Member leader, TermIndex first);
 
-        /// Ratis goes on to install what the future of [#install] was completed with.
+        /// Reports that Ratis begins to install the checkpoint that [#install] delivered.
         void installing();
 
-        /// The adopted checkpoint is the state now.
+        /// Reports that the adopted checkpoint is now the running state.
         void installed();
 
-        /// A checkpoint was adopted and is not installed yet: nothing may be purged.
+        /// Returns whether a checkpoint is adopted but not yet installed. Nothing may be purged
+        /// then.
         boolean isInstallDue();
 
-        /// On any thread.
+        /// Reports a fatal error, on any thread.
         void failed(String reason, @Nullable Throwable cause);
 
-        /// Ratis closed this member. `byElection`: an election said that it is no member.
+        /// Reports that Ratis closed this member. `byElection` means that an election found it to
+        /// be no member.
         void closed(boolean byElection);
     }
 
     private final StateMachine machine;
     private final Events events;
 
-    /// What the database contains durably. Written by the starting and the apply thread, read by
-    /// Ratis' others.
+    /// The durable position of the state. Written by the starting thread and the apply thread, read
+    /// by Ratis' other threads.
     private volatile @Nullable SnapshotInfo latest;
 
     /// The last time that the term of applied entries rose. Written by the apply thread.
@@ -127,13 +130,13 @@ final class ApplyBridge extends BaseStateMachine {
         var durable = machine.durable();
         latest = snapshotInfo(durable);
         setLastAppliedTermIndex(
-                latest == null ? TermIndex.INITIAL_VALUE : RaftNames.termIndex(durable));
+                latest == null ? TermIndex.INITIAL_VALUE : RatisTypes.termIndex(durable));
     }
 
     private static @Nullable SnapshotInfo snapshotInfo(LogPosition durable) {
         return durable.index().equals(LogIndex.NONE)
                 ? null
-                : new FileListSnapshotInfo(List.of(), RaftNames.termIndex(durable));
+                : new FileListSnapshotInfo(List.of(), RatisTypes.termIndex(durable));
     }
 
     @Override
@@ -144,7 +147,7 @@ final class ApplyBridge extends BaseStateMachine {
 
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) {
-        // Never throws: the leader would step down.
+        // This must not throw, or the leader would step down.
         var request = transaction.getClientRequest();
         if (request != null) {
             events.appended(request);
@@ -168,14 +171,15 @@ final class ApplyBridge extends BaseStateMachine {
         }
         updateLastAppliedTermIndex(log.getTerm(), log.getIndex());
         announceReady();
-        // Verdicts are learnt in the own apply; a reply would stay in every member's retry cache.
+        // Each member learns verdicts from its own apply. A reply would stay in every member's
+        // retry cache.
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
     private void apply(LogEntryProto log) {
         var at = new LogPosition(log.getTerm(), new LogIndex(log.getIndex()));
         try {
-            // Copied: on followers the bytes lie in a network buffer that Ratis takes back.
+            // Copy the bytes: on followers they are in a network buffer that Ratis reuses.
             var bytes = log.getStateMachineLogEntry().getLogData().toByteArray();
             machine.apply(EntryCodec.decode(at, ByteBuffer.wrap(bytes)));
             events.entryApplied(bytes.length);
@@ -187,19 +191,20 @@ final class ApplyBridge extends BaseStateMachine {
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        // Ratis keeps configuration and metadata entries to itself. The committed index of a new
-        // leader is such an entry: a strict read waits for it.
+        // Ratis does not apply configuration and metadata entries. A new leader's commit index
+        // points at such an entry, and strict reads wait for it.
         updateLastAppliedTermIndex(term, index);
         machine.advancedTo(new LogPosition(term, new LogIndex(index)));
         events.entryApplied(0);
         announceReady();
     }
 
-    /// Only says what is durable: to write it here would hold up every entry, see [Checkpoints],
-    /// which also purges the log. Ratis would purge it here up to what this returns.
+    /// Only reports the durable position to Ratis, since a flush here would block apply.
+    /// [Checkpoints] flushes and purges instead. Returns no index, because Ratis would purge the
+    /// log up to it.
     @Override
     public long takeSnapshot() {
-        // Read first: a checkpoint that is adopted from now on reaches as far.
+        // Read this first: a checkpoint that is adopted later reaches at least as far.
         var durable = machine.durable();
         if (!events.isInstallDue()) {
             latest = snapshotInfo(durable);
@@ -219,11 +224,11 @@ final class ApplyBridge extends BaseStateMachine {
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
             RoleInfoProto role, TermIndex first) {
         return events.install(
-                RaftNames.member(role.getFollowerInfo().getLeaderInfo().getId()), first);
+                RatisTypes.member(role.getFollowerInfo().getLeaderInfo().getId()), first);
     }
 
-    /// Only says so. With the base class's no-op the division would close, and the state cannot be
-    /// touched here, beside the apply thread.
+    /// Only changes the life cycle state. With the base class's no-op the division would close, and
+    /// the state cannot be replaced here, outside the apply thread.
     @Override
     public void pause() {
         events.installing();
@@ -248,7 +253,7 @@ final class ApplyBridge extends BaseStateMachine {
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
         try {
-            events.leaderChanged(RaftNames.memberId(leader));
+            events.leaderChanged(RatisTypes.memberId(leader));
         } catch (IOException e) {
             events.failed("cannot write this member's vote to disk", e);
         }
@@ -280,8 +285,8 @@ final class ApplyBridge extends BaseStateMachine {
                         .build());
     }
 
-    /// Comes between the two notifications of the leader's first entry, a configuration: announced
-    /// once that entry counts as applied.
+    /// Defers the announcement until the leader's first entry counts as applied. Ratis calls this
+    /// between its two notifications for that entry.
     @Override
     public void notifyLeaderReady() {
         readyIsDue = true;

@@ -4,7 +4,7 @@ import java.io.InterruptedIOException;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftServer;
 
-/// Whether a member has applied all that it knows to be committed.
+/// Checks and awaits that a member has applied everything that it knows to be committed.
 final class ApplyLag {
 
     private ApplyLag() {}
@@ -14,7 +14,7 @@ final class ApplyLag {
                 >= division.getRaftLog().getLastCommittedIndex();
     }
 
-    /// Returns once `isOver`, or after `nanosMax`.
+    /// Polls until `isOver` is true or `nanosMax` has passed.
     static void await(BooleanSupplier isOver, long nanosMax) throws InterruptedIOException {
         long end = System.nanoTime() + nanosMax;
         try {

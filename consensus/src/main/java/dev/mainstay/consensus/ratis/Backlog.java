@@ -6,20 +6,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 
-/// What a follower has taken into its log and not applied yet.
+/// Limits the entries that a follower has appended but not yet applied.
 ///
-/// Ratis keeps each such entry in memory, and a leader sends a log faster than a state machine
-/// applies it: a member that had been away would end for want of memory. So requests wait here
-/// while there is too much, and are refused after a while: the leader comes again. One comes at a
-/// time; those without entries do not come.
+/// Ratis keeps these entries in memory, and a leader sends faster than a state machine applies, so
+/// a member that catches up would run out of memory. A request waits here while the backlog is
+/// full. After a while it is refused, and the leader retries. Requests arrive one at a time, and
+/// heartbeats bypass this class.
 final class Backlog {
 
     static final long BYTES_MAX = 64 << 20;
 
-    /// The objects around an entry: of small ones there are many.
+    /// The memory overhead of one entry, which matters for many small entries.
     private static final int ENTRY_BYTES = 1000;
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private static final Duration AT_MOST = Duration.ofSeconds(2);
 
@@ -29,15 +29,15 @@ final class Backlog {
     private final LongSupplier committed;
     private final ArrayDeque<Taken> taken = new ArrayDeque<>();
 
-    /// @param applied the index up to which the state machine is
-    /// @param committed the index up to which it can go
+    /// @param applied the applied index
+    /// @param committed the commit index
     Backlog(LongSupplier applied, LongSupplier committed) {
         this.applied = applied;
         this.committed = committed;
     }
 
-    /// Done when there is room for `request`, which is then taken.
-    CompletableFuture<Void> take(AppendEntriesRequestProto request) {
+    /// Returns a future that completes when `request` is admitted.
+    CompletableFuture<Void> admit(AppendEntriesRequestProto request) {
         if (hasRoomFrom(request.getEntries(0).getIndex())) {
             add(request);
             return CompletableFuture.completedFuture(null);
@@ -55,7 +55,7 @@ final class Backlog {
                     checkNeeded();
                     break;
                 }
-                Thread.sleep(LOOK_EVERY);
+                Thread.sleep(POLL_INTERVAL);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -63,8 +63,8 @@ final class Backlog {
         add(request);
     }
 
-    /// What came before may need this request to be committed. Not so if there is something to
-    /// apply: then memory would only fill up.
+    /// Refuses the request if committed entries still wait to be applied. Otherwise it is admitted
+    /// over the limit, since the backlog may need this request to become committed.
     private void checkNeeded() {
         long behind = committed.getAsLong() - applied.getAsLong();
         if (behind > 0) {
@@ -73,7 +73,7 @@ final class Backlog {
         }
     }
 
-    /// @param index what was taken from there on is replaced
+    /// @param index the request's first index; admitted entries from there on are being replaced
     private synchronized boolean hasRoomFrom(long index) {
         long done = applied.getAsLong();
         taken.removeIf(t -> t.last <= done || t.last >= index);

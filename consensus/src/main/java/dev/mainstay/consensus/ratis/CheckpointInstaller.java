@@ -21,28 +21,29 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings a member that is too far behind up to date: fetches a checkpoint, on a thread of its own
-/// per attempt.
+/// Brings a member that is too far behind up to date by fetching a checkpoint, with one thread per
+/// attempt. It replaces the data transfer of Raft's InstallSnapshot.
 ///
-/// - Until the checkpoint is adopted an attempt may fail: then Ratis asks again. Its question must
-///   fail when the leader changes, because a member that is "installing" refuses every append, also
-///   those of a new leader that has all it needs. The fetch itself goes on for a while, and serves
-///   the new leader if that one asks too: leaders that change often would let none come to its end.
-/// - Once adopted there is no way back: the next start opens the checkpoint, which may end before
-///   what the running state makes durable from then on. So either Ratis picks it up, or the server
-///   is rebuilt and starts from it; in between nothing is purged.
+/// - Until the checkpoint is adopted an attempt may fail, and Ratis then asks again. Ratis' request
+///   must fail when the leader changes, because a member that is "installing" refuses every append,
+///   even from a new leader that has all the entries it needs. The fetch itself continues for a
+///   while and serves the new leader's request too; otherwise frequent leader changes would prevent
+///   any fetch from finishing.
+/// - Adoption is irreversible: the next start opens the checkpoint, which may end before what the
+///   running state flushes afterwards. So either Ratis installs the checkpoint, or the server is
+///   rebuilt and starts from it. Nothing is purged in between.
 final class CheckpointInstaller implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointInstaller.class);
 
-    /// How long a fetch goes on after the member that it fetches from has lost the leadership; and
-    /// how long what was fetched is kept for another attempt, as that member keeps it.
+    /// How long a fetch continues after its source has lost leadership. Partial files are kept as
+    /// long for another attempt, matching the time that the source keeps the checkpoint.
     private static final long DEPOSED_SECONDS = 60;
 
-    /// What an install asks of the member.
+    /// The member's operations that an install needs.
     interface Host {
 
-        /// Starts Ratis' server anew in this process, from the adopted checkpoint. Blocking.
+        /// Restarts Ratis' server in this process, from the adopted checkpoint. Blocks.
         void rebuild(String why);
 
         void failed(String reason, Throwable cause);
@@ -64,8 +65,7 @@ final class CheckpointInstaller implements AutoCloseable {
 
     private boolean isClosed;
 
-    /// How far the bringing of a checkpoint is. One stage follows the other, and any but the last
-    /// two may fall back to the first.
+    /// The stages of an install, in order. Any stage but the last two may fall back to the first.
     private sealed interface Stage {
 
         /// @param sinceNanos when the last attempt ended
@@ -73,17 +73,19 @@ final class CheckpointInstaller implements AutoCloseable {
 
         record Fetching(Attempt attempt) implements Stage {}
 
-        /// The checkpoint is just becoming what the next start opens: too late to break off.
+        /// The checkpoint is becoming the state that the next start opens. It is too late to
+        /// cancel.
         record Adopting(Attempt attempt) implements Stage {}
 
-        /// Ratis has not picked it up yet.
+        /// The checkpoint is adopted, and Ratis has not begun to install it.
         record Adopted(LogPosition position) implements Stage {}
 
-        /// Ratis says so first and reloads the state then, unless its server ends in between.
+        /// Ratis has announced the install and will reload the state, unless its server stops
+        /// first.
         record Installing() implements Stage {}
     }
 
-    /// @param directory the member's
+    /// @param directory the data directory
     CheckpointInstaller(
             Path directory,
             StateMachine machine,
@@ -100,18 +102,19 @@ final class CheckpointInstaller implements AutoCloseable {
         this.host = host;
     }
 
-    /// Some time from now, deletes what an earlier attempt left over, if none goes on with it.
+    /// Schedules the deletion of an earlier attempt's files, unless a new attempt resumes them
+    /// first.
     void sweepLater() {
         try {
             var _ =
                     timer.schedule(
                             () -> sweep(System.nanoTime()), DEPOSED_SECONDS, TimeUnit.SECONDS);
         } catch (RejectedExecutionException _) {
-            // The member stops: its next start looks again.
+            // The member is stopping. Its next start schedules the sweep again.
         }
     }
 
-    /// Timer thread: what may take long is done on another one.
+    /// Moves leftover files aside on the timer thread, and deletes them on another thread.
     void sweep(long now) {
         var leftOver = incoming.resolveSibling(incoming.getFileName() + ".old");
         synchronized (lock) {
@@ -146,29 +149,30 @@ final class CheckpointInstaller implements AutoCloseable {
         }
     }
 
-    /// Ratis' question; answered at once by a future.
+    /// Handles Ratis' request for a checkpoint. Returns a future at once.
     CompletableFuture<TermIndex> begin(Member leader, TermIndex first) {
         synchronized (lock) {
             if (stage instanceof Stage.Adopted(var position)) {
-                return CompletableFuture.completedFuture(RaftNames.termIndex(position));
+                return CompletableFuture.completedFuture(RatisTypes.termIndex(position));
             }
-            var attempt = isClosed ? null : unasked(leader);
+            var attempt = isClosed ? null : attemptFor(leader);
             if (attempt == null) {
                 return CompletableFuture.failedFuture(
                         new IOException("the last attempt has not ended yet"));
             }
-            var question = new Question(leader.id(), first, new CompletableFuture<>());
-            attempt.question = question;
+            var request = new InstallRequest(leader.id(), first, new CompletableFuture<>());
+            attempt.request = request;
             lock.notifyAll();
-            return question.answer;
+            return request.answer;
         }
     }
 
-    /// The attempt that is under way, if nobody waits for it, or a new one. With the lock.
-    private @Nullable Attempt unasked(Member leader) {
+    /// Returns the running attempt if no request waits for it, a new attempt if none runs, else
+    /// null. The caller holds the lock.
+    private @Nullable Attempt attemptFor(Member leader) {
         return switch (stage) {
             case Stage.Idle _ -> start(new Attempt(leader, false));
-            case Stage.Fetching(var attempt) -> attempt.question == null ? attempt : null;
+            case Stage.Fetching(var attempt) -> attempt.request == null ? attempt : null;
             case Stage.Adopting _, Stage.Adopted _, Stage.Installing _ -> null;
         };
     }
@@ -179,9 +183,9 @@ final class CheckpointInstaller implements AutoCloseable {
         return attempt;
     }
 
-    /// Fetches a checkpoint though the log is at hand: this member's state is wrong. Then the
-    /// server starts anew from it.
-    void renew(Member leader) {
+    /// Fetches a checkpoint although the log is complete, because this member's state has diverged.
+    /// The server then restarts from the checkpoint.
+    void replaceState(Member leader) {
         synchronized (lock) {
             if (!isClosed && stage instanceof Stage.Idle) {
                 var _ = start(new Attempt(leader, true));
@@ -189,7 +193,7 @@ final class CheckpointInstaller implements AutoCloseable {
         }
     }
 
-    /// The group has this leader now: no other one's question is answered any more.
+    /// Notes a new leader, and fails a pending request from any other leader.
     void leaderIs(MemberId leader) {
         synchronized (lock) {
             if (stage instanceof Stage.Fetching(var attempt)) {
@@ -198,7 +202,7 @@ final class CheckpointInstaller implements AutoCloseable {
         }
     }
 
-    /// Whether the next start opens another state than the one that runs.
+    /// Returns whether the next start would open a different state than the running one.
     boolean isDue() {
         synchronized (lock) {
             return switch (stage) {
@@ -213,7 +217,7 @@ final class CheckpointInstaller implements AutoCloseable {
         return failures.isFailing();
     }
 
-    /// For a server that starts: which state it opens must have been decided.
+    /// Waits for an adoption in progress, so that a starting server knows which state to open.
     void awaitAdoption() throws InterruptedIOException {
         synchronized (lock) {
             try {
@@ -227,7 +231,7 @@ final class CheckpointInstaller implements AutoCloseable {
         }
     }
 
-    /// The adopted checkpoint is being installed.
+    /// Notes that Ratis has begun to install the adopted checkpoint.
     void pickedUp() {
         synchronized (lock) {
             stage = new Stage.Installing();
@@ -262,24 +266,27 @@ final class CheckpointInstaller implements AutoCloseable {
         }
     }
 
+    /// A pending install request from Ratis.
+    ///
     /// @param first where the log of `leader` starts
-    private record Question(
+    private record InstallRequest(
             MemberId leader, TermIndex first, CompletableFuture<TermIndex> answer) {}
 
     private final class Attempt {
 
         private final Member source;
 
-        /// Whether it is adopted without a question of Ratis'.
+        /// Whether this attempt replaces a diverged state, and so needs no request from Ratis.
         private final boolean isRenewal;
 
         private final Thread thread =
                 Thread.ofPlatform().name("install").daemon().unstarted(this::run);
 
-        /// Guarded by `lock`; null = nobody waits for it at the moment.
-        private @Nullable Question question;
+        /// The request that waits for this attempt, or null. Guarded by `lock`.
+        private @Nullable InstallRequest request;
 
-        /// Ends it, as its source leads no longer. Guarded by `lock`.
+        /// The timer that cancels this attempt after its source has lost leadership. Guarded by
+        /// `lock`.
         private @Nullable ScheduledFuture<?> end;
 
         Attempt(Member source, boolean isRenewal) {
@@ -287,25 +294,25 @@ final class CheckpointInstaller implements AutoCloseable {
             this.isRenewal = isRenewal;
         }
 
-        /// With the lock.
+        /// The caller holds the lock.
         private void leaderIs(MemberId leader) {
-            var asked = question;
+            var asked = request;
             if (asked != null && !asked.leader.equals(leader)) {
-                question = null;
-                // Not here: Ratis' lock is held by the caller.
+                request = null;
+                // Fail it on another thread, because the caller holds Ratis' lock.
                 timer.execute(() ->
                         asked.answer.completeExceptionally(new IOException("another leader")));
             }
             boolean isDeposed = !source.id().equals(leader);
             if (isDeposed && end == null) {
-                end = timer.schedule(this::breakOff, DEPOSED_SECONDS, TimeUnit.SECONDS);
+                end = timer.schedule(this::cancel, DEPOSED_SECONDS, TimeUnit.SECONDS);
             } else if (!isDeposed && end != null) {
                 end.cancel(false);
                 end = null;
             }
         }
 
-        private void breakOff() {
+        private void cancel() {
             synchronized (lock) {
                 if (stage instanceof Stage.Fetching(var attempt)
                         && attempt == this
@@ -318,12 +325,13 @@ final class CheckpointInstaller implements AutoCloseable {
         private void run() {
             try {
                 fetch();
-                // Before it is too late to break off: a new leader may be waiting for this member.
+                // Verify while the attempt can still be cancelled, since a new leader may be
+                // waiting for this member.
                 var position = machine.verify(incoming);
                 if (isRenewal) {
                     replace(position);
                 } else {
-                    adopt(awaitQuestion(position), position);
+                    adopt(awaitRequest(position), position);
                 }
             } catch (IOException e) {
                 LOG.warn("fetching a checkpoint from {} failed: {}", source.id(), e.toString());
@@ -343,7 +351,7 @@ final class CheckpointInstaller implements AutoCloseable {
             try {
                 var _ = peers.fetchCheckpoint(source, incoming);
             } catch (IOException e) {
-                failures.brokeOff(incoming);
+                failures.recordProgress(incoming);
                 throw e;
             }
         }
@@ -359,12 +367,13 @@ final class CheckpointInstaller implements AutoCloseable {
             host.rebuild("its state was not that of the others, and is replaced");
         }
 
-        /// From the return on it is too late to break off.
-        private Question awaitQuestion(LogPosition fetched)
+        /// Waits for a request that the fetched checkpoint satisfies. After this returns, the
+        /// attempt cannot be cancelled.
+        private InstallRequest awaitRequest(LogPosition fetched)
                 throws IOException, InterruptedException {
             synchronized (lock) {
                 long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEPOSED_SECONDS);
-                while (question == null) {
+                while (request == null) {
                     long left = end - System.nanoTime();
                     if (left <= 0) {
                         throw new IOException("the leader has all that this member needs");
@@ -374,19 +383,19 @@ final class CheckpointInstaller implements AutoCloseable {
                 if (Thread.interrupted()) {
                     throw new InterruptedException();
                 }
-                if (fetched.index().value() + 1 < question.first.getIndex()
+                if (fetched.index().value() + 1 < request.first.getIndex()
                         || fetched.index().compareTo(machine.durable().index()) < 0) {
                     throw new IOException("it ends at %s, too early".formatted(fetched.index()));
                 }
                 stage = new Stage.Adopting(this);
-                return question;
+                return request;
             }
         }
 
-        private void adopt(Question asked, LogPosition position) throws IOException {
+        private void adopt(InstallRequest asked, LogPosition position) throws IOException {
             takeOver(position);
             LOG.info("adopted a checkpoint that covers the log up to {}", position);
-            asked.answer.complete(RaftNames.termIndex(position));
+            asked.answer.complete(RatisTypes.termIndex(position));
             var _ =
                     timer.schedule(
                             () -> rebuildIfStillDue(position),
@@ -395,7 +404,8 @@ final class CheckpointInstaller implements AutoCloseable {
         }
 
         private void takeOver(LogPosition position) throws IOException {
-            // First: a start must not take the log that the checkpoint overtakes for a damaged one.
+            // Do this first, or a restart would take the log that ends before the checkpoint for a
+            // damaged one.
             adopted.raiseTo(position.index());
             machine.adopt(incoming);
             var _ = end(position);
@@ -409,21 +419,21 @@ final class CheckpointInstaller implements AutoCloseable {
             }
         }
 
-        private @Nullable Question end(@Nullable LogPosition result) {
+        private @Nullable InstallRequest end(@Nullable LogPosition result) {
             synchronized (lock) {
                 if (result == null) {
                     failures.add();
                     stage = new Stage.Idle(System.nanoTime());
                 } else {
-                    failures.forget();
+                    failures.reset();
                     stage = new Stage.Adopted(result);
                 }
                 lock.notifyAll();
-                return question;
+                return request;
             }
         }
 
-        /// Timer thread: only starts another one.
+        /// Runs on the timer thread, so the rebuild gets a thread of its own.
         private void rebuildIfStillDue(LogPosition position) {
             synchronized (lock) {
                 if (isClosed || !stage.equals(new Stage.Adopted(position))) {

@@ -13,23 +13,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides when the state is made durable and the log purged: by bytes of log, not by Ratis' count
-/// of entries, which measures from the purge bound and would flush in every loop when that is held
-/// back. [#applied] runs on the apply thread, which never waits for the state to be written.
+/// Decides when to flush the state and purge the log. It counts bytes of log. Ratis' own trigger
+/// counts entries from the purge point, and would flush continuously while purging is held back.
+/// [#applied] runs on the apply thread, which never waits for a flush.
 ///
-/// And once after a start, when the log that was there has been applied: a member that dies again
-/// and again would need longer for that each time.
+/// The state is also flushed once after the replay at startup. Otherwise a member that crashes
+/// repeatedly would replay more each time.
 final class Checkpoints implements AutoCloseable {
 
-    /// The member that this belongs to. Any thread.
+    /// The member that owns this object. Thread-safe.
     interface Host {
 
         @Nullable RatisServer current();
 
-        /// Whether the log must become as short as it can.
+        /// Returns whether the disk is nearly full, so that the log must be as short as possible.
         boolean isDiskFull();
 
-        /// The member cannot go on.
+        /// Reports a fatal error.
         void failed(String reason, Throwable cause);
     }
 
@@ -37,11 +37,11 @@ final class Checkpoints implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    /// So much is applied within a fraction of a second.
+    /// A replay of this size takes a fraction of a second, and needs no flush.
     private static final long REPLAY_BYTES_MAX = 256 << 10;
 
-    /// Of the disk's reserve so little stays in the log that it makes no difference. It holds the
-    /// elections that a restarted member has missed, whose disk may have no room for a checkpoint.
+    /// On a full disk the log may keep this fraction of the reserve. That covers the elections
+    /// missed by a restarted member, whose own disk may have no room for a checkpoint.
     private static final int KEPT_OF_RESERVE = 1024;
 
     private final StateMachine machine;
@@ -58,7 +58,7 @@ final class Checkpoints implements AutoCloseable {
 
     private boolean isReplayOver;
 
-    /// Held while the state is written.
+    /// Held while the state is flushed.
     private final Object flushLock = new Object();
 
     private boolean isClosed;
@@ -82,7 +82,7 @@ final class Checkpoints implements AutoCloseable {
         }
     }
 
-    /// True once: the log that was there at the start has been applied.
+    /// Returns true once, when the log that existed at startup has been applied.
     private boolean endsReplay() {
         var server = host.current();
         if (isReplayOver || server == null || !server.hasReplayed()) {
@@ -92,7 +92,8 @@ final class Checkpoints implements AutoCloseable {
         return true;
     }
 
-    /// Any thread. False if one is under way already.
+    /// Starts a flush and purge in the background. Returns false if one is already running. Any
+    /// thread.
     boolean start() {
         if (!isUnderWay.compareAndSet(false, true)) {
             return false;
@@ -134,7 +135,8 @@ final class Checkpoints implements AutoCloseable {
         purge();
     }
 
-    /// Lets all of the log go that the durable state covers and nobody wants to be kept.
+    /// Purges the entries that the durable state covers and that no hold or retention setting
+    /// keeps.
     void purge() {
         var server = host.current();
         var durable =
@@ -150,11 +152,11 @@ final class Checkpoints implements AutoCloseable {
         }
     }
 
-    /// The last index that other members will not need.
+    /// Returns the last index that other members will not need.
     private long unwanted(RatisServer server) throws IOException {
         if (host.isDiskFull()) {
-            // A member that is far behind has to fetch the state, and one that does so has to begin
-            // again.
+            // Ignore the holds. A lagging member must then fetch a checkpoint, and a running fetch
+            // must start over.
             return keptWhenFull.purgeable(directory, server.lastIndex());
         }
         return Math.min(
@@ -167,7 +169,7 @@ final class Checkpoints implements AutoCloseable {
                 throw new LogOperationException(Kind.FAILED, "this member is closing");
             }
             try {
-                machine.diskIsFull(host.isDiskFull());
+                machine.setDiskFull(host.isDiskFull());
                 machine.flush();
             } catch (RuntimeException | Error e) {
                 host.failed("cannot make the state durable", e);
@@ -176,7 +178,7 @@ final class Checkpoints implements AutoCloseable {
         }
     }
 
-    /// Waits for a flush that is under way: the owner of the state will close it.
+    /// Waits for a running flush, because the state is closed next.
     @Override
     public void close() {
         synchronized (flushLock) {

@@ -5,8 +5,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 
-/// The connections that are at something which takes memory or a thread: no more than `max`. For
-/// one more, the one that has been at it the longest is ended, as members are quick. Any thread.
+/// Limits how many connections may be in a phase that takes memory or a thread. When one more
+/// enters, the oldest is closed, since real members pass through quickly. Thread-safe.
 final class ConnectionLimit {
 
     private final int max;

@@ -12,33 +12,36 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the process of this member's leader has ended, known long before its silence says
-/// something: the system closes the connections of a process that ends, and refuses new ones.
+/// Detects that the leader's process has exited, long before the election timeout: the operating
+/// system closes its connections and refuses new ones.
 ///
-/// That takes no term from anybody. A follower that is told so asks for pre-votes at once, and gets
-/// them from others who find the same. Where a network only drops what is sent, the election
-/// timeout decides. Any thread.
+/// A wrong detection raises no term. The follower only asks for pre-votes at once, and gets them
+/// from members that detect the same. If the network drops packets instead, the election timeout
+/// applies. Thread-safe.
 final class DeadLeaderDetector {
 
     private static final int CONNECT_MILLIS_MAX = 200;
 
     /// The port may be closed a moment later than the connections.
-    private static final int LOOKS = 5;
+    private static final int ATTEMPTS = 5;
 
     private static final long PAUSE_NANOS = 20_000_000;
 
     private final RaftServer.Division division;
     private final Predicate<RaftPeerId> isAbsent;
 
-    /// @param isAbsent whether a member was connected to this one, and is not
+    /// @param isAbsent whether a member was connected to this one and no longer is
     DeadLeaderDetector(RaftServer.Division division, Predicate<RaftPeerId> isAbsent) {
         this.division = division;
         this.isAbsent = isAbsent;
     }
 
-    /// Whether `member` is the leader that this one follows, and has ended. May wait for a moment.
+    /// Returns whether `member` is this follower's leader and its process has exited. May block
+    /// briefly.
     boolean isDead(RaftPeerId member) {
-        for (int look = 0; look < LOOKS && isLeader(member) && isAbsent.test(member); look++) {
+        for (int attempt = 0;
+                attempt < ATTEMPTS && isLeader(member) && isAbsent.test(member);
+                attempt++) {
             if (isRefused(member)) {
                 return true;
             }
@@ -72,8 +75,10 @@ final class DeadLeaderDetector {
         }
     }
 
-    /// Ratis gives no pre-vote while the leader was heard a moment ago.
-    RequestVoteReplyProto judge(RequestVoteRequestProto request, RequestVoteReplyProto answer) {
+    /// Turns a refused pre-vote into a granted one if the leader is dead. Ratis refuses all
+    /// pre-votes shortly after it has heard from the leader.
+    RequestVoteReplyProto reconsiderPreVote(
+            RequestVoteRequestProto request, RequestVoteReplyProto answer) {
         var leader = division.getInfo().getLeaderId();
         var given = answer.getServerReply();
         boolean isFit =

@@ -9,37 +9,40 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets a follower campaign as soon as its leader has been silent for the election timeout.
+/// Makes a follower campaign as soon as its leader has been silent for the election timeout.
 ///
-/// Ratis itself looks at the end of naps that are about as long, whenever the leader died: that
-/// takes up to twice the timeout, and two members may campaign at once and take each other's votes.
-/// Here each follower has a patience of its own. All that is no leader's silence is left to Ratis:
-/// the first election, and the one after an election that nobody won.
+/// Ratis checks only between sleeps of about one timeout, so it can take twice the timeout, and two
+/// members may campaign at once and split the vote. Here each follower has its own staggered
+/// timeout. Ratis still starts the first election, and the retry after an election without a
+/// winner.
 final class ElectionTimer {
 
     private static final Logger LOG = LoggerFactory.getLogger(ElectionTimer.class);
 
-    /// Of the timeout, for the follower that goes first. Voters refuse it if they heard the leader
-    /// less than 0.6 of the timeout ago, and an idle leader speaks to each of them every 0.3.
+    /// The first follower's timeout, as a fraction of the election timeout. Voters refuse a
+    /// candidate if they heard from the leader within 0.6 of the timeout, and an idle leader sends
+    /// a heartbeat every 0.3.
     private static final double SHORTEST = 0.9;
 
-    /// Of the timeout: a look that comes later than this finds messages that nobody has read.
+    /// A check that is late by more than the timeout divided by this number suggests a paused
+    /// process with unread messages.
     private static final int LATE = 20;
 
-    /// What the timer sees of this member, and does with it. Any thread.
+    /// This member, as the timer needs it. Thread-safe.
     interface Follower {
 
         long NO_SILENCE = -1;
 
-        /// How long the leader has been silent, or [#NO_SILENCE] for a member that follows nobody
-        /// or still works on what it was sent.
+        /// Returns how long the leader has been silent, or [#NO_SILENCE] if this member follows
+        /// nobody or is still processing a request.
         long silentMillis();
 
-        /// Where it stands in the queue of the followers: 0 goes first, 1 last.
+        /// Returns this member's position among the followers, from 0 (campaigns first) to 1
+        /// (last).
         double turn();
 
-        /// Campaigns if the leader has been silent for so long still. Asks the others first whether
-        /// they would vote: a leader that is well stays. May wait for the disk.
+        /// Campaigns if the leader has still been silent for that long. It starts with a pre-vote,
+        /// so a healthy leader stays. May wait for the disk.
         void campaign(long silentMillis);
     }
 
@@ -62,44 +65,45 @@ final class ElectionTimer {
     }
 
     void start() {
-        lookAfter(timeoutMillis);
+        scheduleCheck(timeoutMillis);
     }
 
-    private void lookAfter(long millis) {
+    private void scheduleCheck(long millis) {
         long due = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         var _ =
                 timer.schedule(
-                        () -> lookAfter(lookOrNot(System.nanoTime() - due)),
+                        () -> scheduleCheck(checkSafely(System.nanoTime() - due)),
                         millis,
                         TimeUnit.MILLISECONDS);
     }
 
-    /// The timer would keep an exception to itself, and never look again.
-    private long lookOrNot(long lateNanos) {
+    /// Catches exceptions, which would silently stop the checks.
+    private long checkSafely(long lateNanos) {
         try {
-            return look(TimeUnit.NANOSECONDS.toMillis(lateNanos));
+            return check(TimeUnit.NANOSECONDS.toMillis(lateNanos));
         } catch (RuntimeException e) {
             LOG.error("the leader's silence cannot be watched", e);
             return timeoutMillis;
         }
     }
 
-    /// Returns after how many milliseconds to look again.
+    /// Campaigns if it is time, and returns the milliseconds until the next check.
     ///
-    /// @param lateMillis how much later than it should this look comes
-    long look(long lateMillis) {
+    /// @param lateMillis how much later than scheduled this check runs
+    long check(long lateMillis) {
         var follower = current.get();
         long silent = follower == null ? Follower.NO_SILENCE : follower.silentMillis();
         if (follower == null || silent == Follower.NO_SILENCE) {
             return timeoutMillis / 4;
         }
-        // Evenly spread up to the timeout, so that one is elected before the next would ask.
+        // Stagger the followers evenly up to the timeout, so that one is elected before the next
+        // campaigns.
         long patience = Math.round(timeoutMillis * (SHORTEST + (1 - SHORTEST) * follower.turn()));
         if (silent < patience) {
             return patience - silent;
         }
         if (lateMillis > timeoutMillis / LATE) {
-            // This process stood still, and has not read yet what the leader sent meanwhile.
+            // This process was paused, and has not yet read what the leader sent meanwhile.
             return timeoutMillis / LATE;
         }
         LOG.info("the leader has been silent for {} ms: campaigning", silent);

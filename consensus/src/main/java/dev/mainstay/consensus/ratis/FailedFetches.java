@@ -6,24 +6,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// A member's attempts to fetch a checkpoint that have failed in a row. One that broke off with
-/// more than any before it begins a new row: the next goes on where it was. Any thread.
+/// Counts a member's consecutive failures to fetch a checkpoint. An attempt that got further than
+/// all before it resets the count, because the next attempt resumes from there. Thread-safe.
 final class FailedFetches {
 
     private static final int TOLERATED = 2;
 
-    /// Longer than a leader waits for a new member that gets nowhere (`staging.timeout`).
+    /// Longer than a leader waits for a joining member that makes no progress (`staging.timeout`).
     private static final Duration REMEMBERED = Duration.ofSeconds(90);
 
-    /// The leader asks ten times a second, and each attempt writes to the journal.
+    /// The leader asks ten times a second, and each failed attempt logs a warning.
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private int count;
     private long lastNanos;
     private long bytesMost;
 
-    /// An attempt has left what is in `incoming`.
-    void brokeOff(Path incoming) {
+    /// Records the progress of an interrupted attempt, whose files are in `incoming`.
+    void recordProgress(Path incoming) {
         long bytes = bytesIn(incoming);
         synchronized (this) {
             if (bytes > bytesMost) {
@@ -48,19 +48,19 @@ final class FailedFetches {
         lastNanos = System.nanoTime();
     }
 
-    /// A checkpoint was adopted.
-    synchronized void forget() {
+    /// Resets the count after a checkpoint was adopted.
+    synchronized void reset() {
         count = 0;
         bytesMost = 0;
     }
 
-    /// Whether they get nowhere, as without room on the disk. An attempt that lasts ends this after
-    /// a while.
+    /// Returns whether the fetches make no progress, as on a full disk. It becomes false again when
+    /// no attempt has failed for a while.
     synchronized boolean isFailing() {
         return count > TOLERATED && System.nanoTime() - lastNanos < REMEMBERED.toNanos();
     }
 
-    /// Before the next attempt.
+    /// Returns the backoff before the next attempt.
     Duration pause() {
         return isFailing() ? PAUSE : Duration.ZERO;
     }

@@ -17,16 +17,17 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.jspecify.annotations.Nullable;
 
-/// Who leads and who votes, changed on the leader. Every method blocks its caller.
+/// Leadership transfers and membership changes, on the leader. Every method blocks its caller.
 final class GroupChanges {
 
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /// No preparation for a transfer.
     static final Supplier<Runnable> AT_ONCE = () -> () -> {};
 
-    /// What Ratis says when it had begun to hand over; it also refuses to begin.
+    /// Ratis' message for a transfer that failed after it began, as opposed to one that Ratis
+    /// refused to begin.
     static final String OFFER_FAILED = "Failed to transfer leadership";
 
     /// What this leader knows of the other voters.
@@ -34,10 +35,11 @@ final class GroupChanges {
 
         LogIndex matchIndex(MemberId member);
 
-        /// Since its last answer to this leader; `Long.MAX_VALUE` if there was none yet.
+        /// Returns the time since the member's last response to this leader, or `Long.MAX_VALUE` if
+        /// there was none.
         long silentMillis(MemberId member);
 
-        /// This replica belongs to the group: no later change waits for it.
+        /// Marks a replica as joined, so that no later change waits for it.
         default void hasJoined(MemberId replica) {}
     }
 
@@ -46,23 +48,23 @@ final class GroupChanges {
 
     private final Duration electionTimeout;
 
-    /// Writes are refused from the moment that leadership is offered until it is taken or this time
+    /// The time limit of a transfer. Writes are refused until the transfer completes or this time
     /// is over.
-    private final Duration offered;
+    private final Duration offerTimeout;
 
-    /// Held while it is offered.
+    /// Held during a transfer.
     private final Object offering = new Object();
 
-    /// @param fitness what another member says of itself; may block for a moment
+    /// @param fitness asks another member for its fitness; may block briefly
     GroupChanges(Followers followers, Duration electionTimeout, Function<Member, Fitness> fitness) {
         this.followers = followers;
         this.fitness = fitness;
         this.electionTimeout = electionTimeout;
-        this.offered = electionTimeout.multipliedBy(2);
+        this.offerTimeout = electionTimeout.multipliedBy(2);
     }
 
-    /// @param preparation see [RatisLog#beforeTransfer]. It holds writers back, so it runs only
-    ///   when the others have been asked and there is an heir
+    /// @param preparation see [RatisLog#beforeTransfer]. It blocks writers, so it runs only after a
+    ///   responsive successor has been found
     void transfer(
             RatisServer server,
             @Nullable MemberId target,
@@ -70,7 +72,7 @@ final class GroupChanges {
             Supplier<Runnable> preparation)
             throws LogOperationException, InterruptedException {
         requireLeader(server);
-        var to = target == null ? furthest(server, timeout) : RaftNames.peerId(target);
+        var to = target == null ? bestSuccessor(server, timeout) : RatisTypes.peerId(target);
         if (to.equals(server.peerId)) {
             return;
         }
@@ -81,18 +83,18 @@ final class GroupChanges {
             throw new LogOperationException(Kind.FAILED, to + " does not answer");
         }
         if (MemberLists.isAnyPreferred(server.voters())) {
-            makeEqual(server, timeout);
+            resetPriorities(server, timeout);
         }
         var resumption = preparation.get();
         try {
-            offer(server, to, shorter(offered, timeout));
+            offer(server, to, shorter(offerTimeout, timeout));
         } finally {
             resumption.run();
         }
     }
 
-    /// Because the own disk is nearly full. A member whose disk is as full is no better leader, and
-    /// each election writes on all disks.
+    /// Transfers leadership because the local disk is nearly full. Fails if all other disks are as
+    /// full: no member would be a better leader, and each election writes to every disk.
     void handOverForSpace(RatisServer server, Duration timeout)
             throws LogOperationException, InterruptedException {
         requireLeader(server);
@@ -105,25 +107,25 @@ final class GroupChanges {
     private static List<Member> others(RatisServer server) {
         return server.voters().stream()
                 .filter(voter -> !voter.getId().equals(server.peerId))
-                .map(RaftNames::member)
+                .map(RatisTypes::member)
                 .toList();
     }
 
-    /// Within an election timeout.
+    /// Returns whether the voter has responded within the last election timeout.
     private boolean isAnswering(RaftPeerId voter) {
-        return followers.silentMillis(RaftNames.memberId(voter)) < electionTimeout.toMillis();
+        return followers.silentMillis(RatisTypes.memberId(voter)) < electionTimeout.toMillis();
     }
 
-    /// Whether one of them answers within a while: whom a new leader has not heard of yet, or who
-    /// was held up, may do so at once.
+    /// Waits briefly for a response from any of `voters`. A new leader may not have heard from a
+    /// healthy voter yet.
     private boolean awaitAnswer(List<RaftPeerId> voters, Duration timeout)
             throws InterruptedException {
-        long end = System.nanoTime() + shorter(offered, timeout).toNanos();
+        long end = System.nanoTime() + shorter(offerTimeout, timeout).toNanos();
         while (voters.stream().noneMatch(this::isAnswering)) {
             if (System.nanoTime() - end > 0) {
                 return false;
             }
-            Thread.sleep(LOOK_AGAIN_AFTER);
+            Thread.sleep(POLL_INTERVAL);
         }
         return true;
     }
@@ -142,7 +144,8 @@ final class GroupChanges {
                 boolean isEarly = System.nanoTime() - began < timeout.toNanos() / 2;
                 boolean wasOffered = String.valueOf(e.getMessage()).contains(OFFER_FAILED);
                 if (isEarly && wasOffered && server.division().getInfo().isLeader()) {
-                    // The offer could not be sent: Ratis never takes it back, and refuses writes.
+                    // The request could not be sent. Ratis never cancels such a transfer, and would
+                    // keep refusing writes.
                     stepDown(server);
                 }
                 throw e;
@@ -166,9 +169,9 @@ final class GroupChanges {
                 timeout);
     }
 
-    /// Ratis hands over to nobody of a lower priority than the leader's, and a change of addresses
-    /// that broke off half-way has left the leader a higher one.
-    private synchronized void makeEqual(RatisServer server, Duration timeout)
+    /// Resets all priorities. An interrupted address change leaves the leader with a higher
+    /// priority, and Ratis never transfers leadership to a lower one.
+    private synchronized void resetPriorities(RatisServer server, Duration timeout)
             throws LogOperationException, InterruptedException {
         var present = server.voters();
         if (MemberLists.isAnyPreferred(present)) {
@@ -176,21 +179,22 @@ final class GroupChanges {
         }
     }
 
-    /// Only gives leadership up; works even while the log's disk hangs.
+    /// Gives up leadership without choosing a successor. Works even while the log's disk hangs.
     void stepDown(RatisServer server) throws LogOperationException, InterruptedException {
         ask(server, null, TRANSFER_TIMEOUT);
     }
 
-    /// Of those that answer, and have room on their disks. By what they have applied first: one
-    /// that has just started has the whole log long before it could take a write.
-    private RaftPeerId furthest(RatisServer server, Duration timeout)
+    /// Returns the best successor among the voters that respond and have disk space. The applied
+    /// index counts first, because a restarted member has the whole log long before it can accept a
+    /// write.
+    private RaftPeerId bestSuccessor(RatisServer server, Duration timeout)
             throws LogOperationException, InterruptedException {
         var voters = others(server);
         if (voters.isEmpty()) {
             throw new LogOperationException(Kind.NO_SUCH_MEMBER, "there is no other voter");
         }
         var said = new HashMap<RaftPeerId, Fitness>();
-        voters.forEach(voter -> said.put(RaftNames.peerId(voter.id()), fitness.apply(voter)));
+        voters.forEach(voter -> said.put(RatisTypes.peerId(voter.id()), fitness.apply(voter)));
         if (!said.values().stream().allMatch(Fitness::isDiskFull)) {
             said.values().removeIf(Fitness::isDiskFull);
         }
@@ -203,17 +207,18 @@ final class GroupChanges {
                         Comparator.comparing(this::isAnswering)
                                 .thenComparingLong(
                                         id -> said.getOrDefault(id, Fitness.UNKNOWN).applied())
-                                .thenComparing(id -> followers.matchIndex(RaftNames.memberId(id))))
+                                .thenComparing(id -> followers.matchIndex(RatisTypes.memberId(id))))
                 .orElseThrow();
     }
 
-    /// `add` with the id of the removed voter changes that voter's addresses. One at a time: Ratis
-    /// compares ids when it replaces a configuration, and no addresses.
+    /// Adds, removes or replaces a voter. If `add` has the id of `remove`, that voter's addresses
+    /// change. Calls are serialized, because Ratis' compare-and-set of a configuration ignores
+    /// addresses.
     ///
-    /// A voter takes another one's place in two changes, each of one voter: first the new one
-    /// comes, unless the old one does not answer any more. A leader that is elected in the middle
-    /// of a change forgets the joint half of it, and two configurations that differ in two voters
-    /// have majorities without a common member: acknowledged writes could be lost.
+    /// A replacement takes two changes of one voter each. The new voter is added first, unless the
+    /// old one no longer responds. A single change would be unsafe: a leader elected during a
+    /// change drops the joint configuration, and two configurations that differ in two voters have
+    /// disjoint majorities, so acknowledged writes could be lost.
     synchronized void change(
             RatisServer server, @Nullable Member add, @Nullable MemberId remove, Duration timeout)
             throws LogOperationException, InterruptedException {
@@ -240,12 +245,12 @@ final class GroupChanges {
                             remove + " is no voter of the group: add " + add.id() + " alone");
         }
         if (MemberLists.isVoter(server, add.id())) {
-            // A former leader has made the first half.
+            // An earlier leader has already made the first change.
             changeOne(server, null, remove, timeout);
             return;
         }
         long deadline = System.nanoTime() + timeout.toNanos();
-        var old = RaftNames.peerId(remove);
+        var old = RatisTypes.peerId(remove);
         if (old.equals(server.peerId) || awaitAnswer(List.of(old), timeout)) {
             changeOne(server, add, null, timeout);
             changeOne(server, null, remove, until(deadline));
@@ -258,7 +263,8 @@ final class GroupChanges {
     private static void requireReadyLeader(RatisServer server) throws LogOperationException {
         requireLeader(server);
         if (!server.division().getInfo().isLeaderReady()) {
-            // Its newest configuration may not be committed: nobody may conclude anything from it.
+            // A new leader's newest configuration may not be committed, so nothing can be concluded
+            // from it.
             throw new LogOperationException(Kind.NOT_LEADER, "this member has just begun to lead");
         }
     }
@@ -277,26 +283,27 @@ final class GroupChanges {
         }
     }
 
-    /// Whoever they are, the voters stay: no majority changes.
+    /// Adds a replica. The voters stay the same, so no majority changes.
     private void addReplica(RatisServer server, Member add, Duration timeout)
             throws LogOperationException, InterruptedException {
         MemberLists.requireOwnAddress(server, add, null);
         if (MemberLists.isVoter(server, add.id()) || MemberLists.isReplica(server, add.id())) {
             throw MemberLists.alreadyThere(add);
         }
-        setReplicas(server, MemberLists.with(server.replicas(), RaftNames.peer(add)), timeout);
+        setReplicas(server, MemberLists.with(server.replicas(), RatisTypes.peer(add)), timeout);
     }
 
     /// Removes a replica, or changes its addresses.
     private void changeReplica(
             RatisServer server, @Nullable Member add, MemberId replica, Duration timeout)
             throws LogOperationException, InterruptedException {
-        var others = MemberLists.without(server.replicas(), RaftNames.peerId(replica));
+        var others = MemberLists.without(server.replicas(), RatisTypes.peerId(replica));
         if (add == null) {
             setReplicas(server, others, timeout);
         } else if (add.id().equals(replica)) {
-            // As with voters: other addresses alone are no change to Ratis.
-            var moved = RaftNames.peer(add);
+            // As with voters, Ratis ignores a change of addresses alone, so change the priority
+            // too.
+            var moved = RatisTypes.peer(add);
             setReplicas(
                     server, MemberLists.with(others, MemberLists.withPriority(moved, 1)), timeout);
             setReplicas(server, MemberLists.with(others, moved), timeout);
@@ -307,11 +314,11 @@ final class GroupChanges {
         }
     }
 
-    /// From the first entry of the change on, the replica's log counts and the others need its
-    /// vote. So it has to answer, and to have everything that is committed when it is asked.
+    /// Promotes a replica. From the first entry of the change on, the others need its log and its
+    /// vote. So it must respond, and must have every entry committed before this call.
     private void promote(RatisServer server, MemberId replica, Duration timeout)
             throws LogOperationException, InterruptedException {
-        var id = RaftNames.peerId(replica);
+        var id = RatisTypes.peerId(replica);
         var found = server.replicas().stream().filter(peer -> peer.getId().equals(id)).findFirst();
         if (found.isEmpty()) {
             throw MemberLists.isVoter(server, replica)
@@ -321,7 +328,7 @@ final class GroupChanges {
                             Kind.NO_SUCH_MEMBER, replica + " is no member of the group");
         }
         awaitCaughtUp(server, replica, timeout);
-        var voter = RaftNames.member(found.get());
+        var voter = RatisTypes.member(found.get());
         awaitMajorityBeside(server, voter);
         var present = server.voters();
         MemberLists.set(server, present, MemberLists.next(present, voter, null), timeout);
@@ -329,9 +336,9 @@ final class GroupChanges {
 
     private void awaitCaughtUp(RatisServer server, MemberId replica, Duration timeout)
             throws LogOperationException, InterruptedException {
-        var committed = RaftNames.index(server.division().getRaftLog().getLastCommittedIndex());
-        long end = System.nanoTime() + shorter(offered, timeout).toNanos();
-        while (!isAnswering(RaftNames.peerId(replica))
+        var committed = RatisTypes.index(server.division().getRaftLog().getLastCommittedIndex());
+        long end = System.nanoTime() + shorter(offerTimeout, timeout).toNanos();
+        while (!isAnswering(RatisTypes.peerId(replica))
                 || followers.matchIndex(replica).compareTo(committed) < 0) {
             if (System.nanoTime() - end > 0) {
                 throw new LogOperationException(
@@ -339,7 +346,7 @@ final class GroupChanges {
                         "%s has the log up to %s, and %s is committed: it cannot vote yet"
                                 .formatted(replica, followers.matchIndex(replica), committed));
             }
-            Thread.sleep(LOOK_AGAIN_AFTER);
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 
@@ -352,22 +359,22 @@ final class GroupChanges {
     }
 
     private void releaseReplicas(RatisServer server) {
-        server.replicas().forEach(peer -> followers.hasJoined(RaftNames.memberId(peer.getId())));
+        server.replicas().forEach(peer -> followers.hasJoined(RatisTypes.memberId(peer.getId())));
     }
 
     private static Duration until(long deadline) {
         return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
     }
 
-    /// A new voter's vote counts before it knows that it has one, and until a leader has told it,
-    /// it elects nobody. Should it fall silent just then, the others must be able to elect one
-    /// without it: else there is no leader for ever, though a majority runs.
+    /// Waits until the responding voters are a majority even with `add` counted as absent. A new
+    /// voter counts before it learns that it may vote. If it failed just then and the others could
+    /// not elect without it, the group would never have a leader again.
     private void awaitMajorityBeside(RatisServer server, Member add)
             throws LogOperationException, InterruptedException {
         int present = server.voters().size();
         int needed = (present + 1) / 2 + 1;
-        long end = System.nanoTime() + offered.toNanos();
-        // One that is alone elects itself: Ratis sees to that.
+        long end = System.nanoTime() + offerTimeout.toNanos();
+        // Ratis lets a single voter elect itself in that case.
         while (present > 1 && answering(server) < needed) {
             if (System.nanoTime() - end > 0) {
                 throw new LogOperationException(
@@ -376,11 +383,11 @@ final class GroupChanges {
                                         + " needed; one that is lost must be removed first")
                                 .formatted(add.id(), answering(server), present, present + 1));
             }
-            Thread.sleep(LOOK_AGAIN_AFTER);
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 
-    /// With this leader.
+    /// Counts the voters that respond, including this leader.
     private long answering(RatisServer server) {
         return server.voters().stream()
                 .map(RaftPeer::getId)
@@ -395,9 +402,10 @@ final class GroupChanges {
         var present = server.voters();
         var next = MemberLists.next(present, add, remove);
         if (remove != null
-                && RaftNames.peerId(remove).equals(server.peerId)
+                && RatisTypes.peerId(remove).equals(server.peerId)
                 && (add == null || !add.id().equals(remove))) {
-            // A leader that removes itself costs the group an election timeout.
+            // A leader that removes itself leaves the group without a leader for an election
+            // timeout.
             transfer(server, null, timeout, AT_ONCE);
             throw new LogOperationException(
                     Kind.NOT_LEADER,
@@ -407,8 +415,8 @@ final class GroupChanges {
             awaitMajorityBeside(server, add);
         }
         if (add != null && add.id().equals(remove)) {
-            // Other addresses alone are no change to Ratis, other priorities are. With a higher one
-            // for the leader nobody else is called to lead; the second change takes it back.
+            // Ratis ignores a change of addresses alone, but not a change of priorities. Raising
+            // the leader's priority triggers no transfer, and the second change resets it.
             MemberLists.set(server, present, MemberLists.preferring(server.peerId, next), timeout);
         }
         MemberLists.set(server, present, next, timeout);

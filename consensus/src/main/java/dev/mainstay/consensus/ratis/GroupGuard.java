@@ -19,29 +19,29 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
-/// Stands before Ratis where the other members of one group ask, and puts right what Ratis does
-/// wrong when it answers:
+/// Intercepts the Raft requests of other members, and corrects how Ratis handles them:
 ///
-/// - A vote is durable before it is answered: Ratis renames `raft-meta` and never syncs the
-///   directory, so after a power loss the previous vote could come back (and with it two leaders of
-///   one term, and a read index that lies).
-/// - A follower confirms only what it has ([AppendOrder]), and nothing to a leader of an earlier
-///   term than that in which it has voted: Ratis looks at the term before it appends, not after.
-/// - A leader that was deposed does not bring its older configuration back by asking for an
-///   install: Ratis takes it over before it looks at the term. And two who ask at once, or one who
-///   asks while entries are applied, do not write the configuration's file at once. Nor does an
-///   install begin while entries are on their way to the disk.
-/// - A member whose fetches of a checkpoint keep failing says so: Ratis calls that progress.
-/// - A follower takes no more than it can apply ([Backlog]): Ratis keeps it in its memory, however
-///   much it is.
-/// - A replica, and a voter that was one, plays the part that its newest configuration gives it
+/// - A vote is durable before the response is sent. Ratis renames `raft-meta` without syncing the
+///   directory, so a power loss could restore the previous vote. That would allow two leaders in
+///   one term, and a wrong read index.
+/// - A follower acknowledges only entries that it has ([AppendOrder]), and none to a leader of a
+///   term before the one in which it has voted. Ratis checks the term before it appends, but not
+///   afterwards.
+/// - A deposed leader's install request does not restore an older configuration. Ratis takes over
+///   the configuration before it checks the term.
+/// - Concurrent install requests and the apply thread do not write the configuration file at the
+///   same time, and no install begins while entries wait for the disk.
+/// - A member reports that its checkpoint fetches keep failing. Ratis would report progress.
+/// - A follower accepts no more entries than it can apply ([Backlog]). Ratis would keep any amount
+///   in memory.
+/// - A replica or a promoted replica takes the role that its newest configuration gives it
 ///   ([ReplicaRole]).
 ///
-/// Any thread.
+/// Thread-safe.
 final class GroupGuard implements PeerRequests {
 
-    /// The answer of a member whose fetches keep failing. Ratis has no word for that, and uses this
-    /// one only where it sends checkpoints itself.
+    /// The response of a member whose fetches keep failing. Ratis has no code for that, and uses
+    /// this one only when it transfers snapshots itself.
     static final InstallSnapshotResult FETCH_FAILS = InstallSnapshotResult.SNAPSHOT_EXPIRED;
 
     private static final long APPLIED_NANOS_MAX = 500_000_000;
@@ -54,10 +54,10 @@ final class GroupGuard implements PeerRequests {
     private final ReplicaRole role;
     private final AppendOrder appends = new AppendOrder(this::appendInOrder);
 
-    /// Held while a checkpoint is asked for.
+    /// Held while an install request is handled.
     private final Object installing = new Object();
 
-    /// Held while a vote is given, and while it is looked whether one was.
+    /// Held while a vote is cast, and while the term is checked after an append.
     private final Object voting = new Object();
 
     GroupGuard(
@@ -80,7 +80,8 @@ final class GroupGuard implements PeerRequests {
 
     @Override
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
-        // Of itself a leader tells no more than the follower will have then.
+        // The commit index in the request itself is capped at the entries that the follower will
+        // have.
         request.getCommitInfosList().forEach(info -> hooks.committed(info.getCommitIndex()));
         if (request.getEntriesCount() > 0 || isNew(request.getLeaderTerm())) {
             hooks.makeRoom();
@@ -97,15 +98,15 @@ final class GroupGuard implements PeerRequests {
         if (request.getEntriesCount() == 0) {
             return ratis.append(request);
         }
-        return backlog.take(request)
-                .thenCompose(_ -> given(request))
+        return backlog.admit(request)
+                .thenCompose(_ -> deliver(request))
                 .thenApply(answer -> confirmed(request, answer));
     }
 
-    private CompletableFuture<AppendEntriesReplyProto> given(AppendEntriesRequestProto request) {
+    private CompletableFuture<AppendEntriesReplyProto> deliver(AppendEntriesRequestProto request) {
         try {
             var answer = ratis.append(request);
-            // What the request says of the members is in force by now, on disk or not.
+            // A configuration in the request is now in force, even if it is not yet on disk.
             role.follow();
             return answer;
         } catch (IOException e) {
@@ -113,8 +114,9 @@ final class GroupGuard implements PeerRequests {
         }
     }
 
-    /// A candidate that was voted for meanwhile may lack these entries: then they are not
-    /// confirmed. One that asks from now on is compared with a log that has them.
+    /// Withdraws the acknowledgement if the term rose during the append, because a candidate that
+    /// got this member's vote may lack the entries. Later candidates are compared with a log that
+    /// has them.
     private AppendEntriesReplyProto confirmed(
             AppendEntriesRequestProto request, AppendEntriesReplyProto answer) {
         long term;
@@ -132,11 +134,11 @@ final class GroupGuard implements PeerRequests {
 
     // --- votes
 
-    void hungUp(RaftPeerId member) {
+    void disconnected(RaftPeerId member) {
         var _ =
                 UninterruptibleTask.start(() -> {
                     if (dead.isDead(member)) {
-                        hooks.leaderDied(RaftNames.memberId(member));
+                        hooks.leaderDied(RatisTypes.memberId(member));
                     }
                     return true;
                 });
@@ -148,7 +150,7 @@ final class GroupGuard implements PeerRequests {
             if (goesFirst(request)) {
                 throw new IOException("this member campaigns as well, and goes first");
             }
-            return dead.judge(request, ratis.vote(request));
+            return dead.reconsiderPreVote(request, ratis.vote(request));
         }
         hooks.makeRoom();
         RequestVoteReplyProto reply;
@@ -159,12 +161,13 @@ final class GroupGuard implements PeerRequests {
         return reply;
     }
 
-    /// Two that campaign at once would take each other's votes, and the group would wait for
-    /// another election. So of two with the same log one gives way, before it has a new term.
+    /// Returns whether this candidate takes precedence over another. Two simultaneous candidates
+    /// would split the vote, so of two with equal logs one yields during the pre-vote, before any
+    /// term rises.
     private boolean goesFirst(RequestVoteRequestProto other) {
-        // One that has something to apply lets others go first.
+        // A candidate with an apply backlog yields to others.
         return division.getInfo().isCandidate()
-                && isPromising(division.getInfo().getRoleInfoProto(), electionTimeout())
+                && canStillWin(division.getInfo().getRoleInfoProto(), electionTimeout())
                 && ApplyLag.isNone(division)
                 && isFirst(
                         division.getMemberId().getPeerId().toString(),
@@ -176,21 +179,21 @@ final class GroupGuard implements PeerRequests {
         return RaftServerConfigKeys.Rpc.timeoutMax(division.getRaftServer().getProperties());
     }
 
-    /// Whether a candidate may still win. It stays one for as long as it reaches nobody: then only
-    /// those can lead that reach it.
-    static boolean isPromising(RoleInfoProto candidate, TimeDuration electionTimeout) {
-        // One to hear whether it would be voted for, and one for the votes.
+    /// Returns whether a candidate may still win. A member that reaches nobody stays a candidate
+    /// indefinitely, and must not block the candidates that reach it.
+    static boolean canStillWin(RoleInfoProto candidate, TimeDuration electionTimeout) {
+        // One timeout for the pre-vote, and one for the vote.
         return candidate.getRoleElapsedTimeMs() < 2 * electionTimeout.toLong(TimeUnit.MILLISECONDS);
     }
 
-    /// The order is that of the names, as in [RatisServer#turn].
+    /// Breaks the tie by member name, as [RatisServer#turn] does.
     static boolean isFirst(String self, @Nullable TermIndex last, RequestVoteRequestProto other) {
         return TermIndex.valueOf(other.getCandidateLastEntry()).equals(last)
                 && self.compareTo(other.getServerRequest().getRequestorId().toStringUtf8()) < 0;
     }
 
-    /// An answer to a pre-vote promises nothing. The vote's file may be damaged then, by a write
-    /// that met a full disk, and is written anew with the next vote.
+    /// Returns false for a pre-vote, which promises nothing and needs no durable vote. The vote
+    /// file may be damaged then by a write on a full disk; the next real vote rewrites it.
     static boolean isBinding(RequestVoteRequestProto vote) {
         return !vote.getPreVote();
     }
@@ -203,8 +206,8 @@ final class GroupGuard implements PeerRequests {
         if (isNew(request.getLeaderTerm())) {
             hooks.makeRoom();
         }
-        // An install empties the queue to the disk: what waits there would never be answered, and
-        // no later entry taken.
+        // An install clears the log's write queue. A pending append would never complete, and would
+        // block all later ones.
         return appends.between(() -> installAlone(request));
     }
 
@@ -213,9 +216,8 @@ final class GroupGuard implements PeerRequests {
         synchronized (installing) {
             var asked = withoutOlderConfiguration(known(), request);
             if (asked.hasLastRaftConfigurationLogEntryProto()) {
-                // The apply thread writes configurations into the same file, through the same
-                // temporary one. A moment is enough: nothing new comes to a member that is asked to
-                // install.
+                // The apply thread writes configurations through the same temporary file. A short
+                // wait is enough, since a member that needs a checkpoint receives no new entries.
                 ApplyLag.await(() -> ApplyLag.isNone(division), APPLIED_NANOS_MAX);
             }
             var answer = ratis.install(asked);
@@ -225,7 +227,7 @@ final class GroupGuard implements PeerRequests {
         }
     }
 
-    /// What a member knows that is asked to install.
+    /// The local state that an install request is checked against.
     record Known(long term, long committed, long configuration) {}
 
     private Known known() {
@@ -235,10 +237,11 @@ final class GroupGuard implements PeerRequests {
                 division.getRaftConf().getLogEntryIndex());
     }
 
-    /// A newer one that never was committed gives way to any that the present leader brings.
+    /// Strips the request's configuration if it is stale. A newer but uncommitted local
+    /// configuration yields to the current leader's.
     static InstallSnapshotRequestProto withoutOlderConfiguration(
             Known known, InstallSnapshotRequestProto request) {
-        // One that a deposed leader brings may never have been committed, whatever its index.
+        // A deposed leader's configuration may never have been committed, whatever its index.
         boolean isDeposed = request.getLeaderTerm() < known.term;
         boolean isOlder =
                 known.configuration <= known.committed

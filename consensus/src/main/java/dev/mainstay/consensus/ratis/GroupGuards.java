@@ -19,15 +19,15 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ProtoUtils;
 
-/// The [GroupGuard] of each group that this server is a member of, made when it is asked first: the
-/// group is there then. Any thread.
+/// Routes requests to the [GroupGuard] of their group. A guard is created at the first request,
+/// when its group exists. Thread-safe.
 final class GroupGuards implements PeerRequests {
 
     private final RaftServer server;
     private final MainstayRpc.Hooks hooks;
     private final ConcurrentMap<RaftGroupId, GroupGuard> guards = new ConcurrentHashMap<>();
 
-    /// Members that were connected, and are not.
+    /// Members that were connected and no longer are.
     private final Set<RaftPeerId> absent = ConcurrentHashMap.newKeySet();
 
     GroupGuards(RaftServer server, MainstayRpc.Hooks hooks) {
@@ -62,17 +62,17 @@ final class GroupGuards implements PeerRequests {
     }
 
     @Override
-    public void called(MemberId member) {
+    public void connected(MemberId member) {
         if (!absent.isEmpty()) {
-            absent.remove(RaftNames.peerId(member));
+            absent.remove(RatisTypes.peerId(member));
         }
     }
 
     @Override
-    public void hungUp(MemberId member) {
-        var gone = RaftNames.peerId(member);
+    public void disconnected(MemberId member) {
+        var gone = RatisTypes.peerId(member);
         absent.add(gone);
-        guards.values().forEach(guard -> guard.hungUp(gone));
+        guards.values().forEach(guard -> guard.disconnected(gone));
     }
 
     @Override
@@ -81,8 +81,8 @@ final class GroupGuards implements PeerRequests {
     }
 
     @Override
-    public void standsUnasked() {
-        hooks.standsUnasked();
+    public void preVoting() {
+        hooks.preVoting();
     }
 
     @Override
@@ -90,8 +90,8 @@ final class GroupGuards implements PeerRequests {
         hooks.makeRoom();
     }
 
-    /// Its vote for itself has to be durable before it leads. So it is written while the others are
-    /// asked, and not after they have answered.
+    /// Makes the candidate's own vote durable in parallel with the vote requests. It must be on
+    /// disk before the member leads.
     @Override
     public void campaigning() {
         var _ =

@@ -6,8 +6,9 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a member does about what [HealthMonitor] finds. Any thread; what takes time, a worker does.
-final class HealthActions implements HealthMonitor.Remedies {
+/// Carries out the actions that [HealthMonitor] requests. Thread-safe; slow actions run on a
+/// worker.
+final class HealthActions implements HealthMonitor.Actions {
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthActions.class);
 
@@ -48,8 +49,8 @@ final class HealthActions implements HealthMonitor.Remedies {
     }
 
     @Override
-    public void spareSpace(long bytes) {
-        plan.machine().spareSpace(bytes);
+    public void setCompactionSpace(long bytes) {
+        plan.machine().setCompactionSpace(bytes);
     }
 
     @Override

@@ -15,40 +15,40 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks, several times a second, whether this member still can do its work: space on the disk, a
-/// disk that hangs, a group that Ratis closed. Two threads of its own, because asking a hanging
-/// disk for its free space hangs too.
+/// Checks this member's health several times a second: free disk space, a hanging disk, and a group
+/// that Ratis has closed. It uses two threads, because asking a hanging disk for its free space
+/// hangs too.
 final class HealthMonitor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
 
     private static final long PERIOD_MILLIS = 200;
 
-    /// Of the reserve, a quarter stays free whatever the state is doing.
+    /// Compactions must leave a quarter of the reserve free for the log.
     private static final int KEPT_FOR_LOG = 4;
 
     private static final int FAIL_AFTER_STALLS = 15;
-    private static final int DEAD_LOOKS_MAX = 15;
-    private static final int UNWRITTEN_LOOKS_MAX = 50;
+    private static final int DEAD_CHECKS_MAX = 15;
+    private static final int UNWRITTEN_CHECKS_MAX = 50;
     private static final Duration NEVER = Duration.ofDays(10_000);
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long SELDOM_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /// What is done about it; each call returns at once.
-    interface Remedies {
+    /// The reactions to bad health. Each call returns at once.
+    interface Actions {
 
-        /// Hands leadership over, if this member leads and another one has room on its disk.
+        /// Transfers leadership, if this member leads and another one has disk space.
         void handOver(String why);
 
-        /// Lets all of the log go that the durable state covers.
+        /// Purges the log as far as the durable state covers it.
         ///
-        /// @param mayWrite whether there is space to make more of the state durable first
+        /// @param mayWrite whether there is space to flush the state first
         void shortenLog(boolean mayWrite);
 
-        /// The state may take so much for a while.
-        void spareSpace(long bytes);
+        /// Sets how much space compactions may use temporarily.
+        void setCompactionSpace(long bytes);
 
-        /// Gives leadership up, if this member leads, whoever gets it.
+        /// Gives up leadership, if this member leads, without choosing a successor.
         void stepDown(String why);
 
         void failed(String reason);
@@ -59,21 +59,22 @@ final class HealthMonitor implements AutoCloseable {
     private final Path directory;
     private final long reserveBytes;
     private final Ballast ballast;
-    private final Remedies remedies;
+    private final Actions actions;
     private final StallDetector stall;
     private final StallDetector applyStall;
-    private final ScheduledExecutorService lifeThread = thread("health");
+    private final ScheduledExecutorService healthThread = thread("health");
     private final ScheduledExecutorService diskThread = thread("disk-space");
 
     /// Written by the disk thread, read by proposers.
     private volatile long free = Long.MAX_VALUE;
 
-    /// Written by the health thread, read by whoever asks.
+    /// Written by the health thread, read by any thread.
     private volatile long applyStalledSeconds;
 
-    // Health thread only. More than one look: what Ratis closes it also explains, a moment later.
-    private int deadLooks;
-    private int unwrittenLooks;
+    // Consecutive checks that found Ratis closed. Several must agree, because Ratis reports its own
+    // reason a moment after closing. Health thread only.
+    private int deadChecks;
+    private int unwrittenChecks;
 
     // Disk thread only.
     private long handedOverNanos = System.nanoTime() - AGAIN_NANOS;
@@ -84,7 +85,7 @@ final class HealthMonitor implements AutoCloseable {
             Supplier<@Nullable RatisServer> current,
             TestHooks.Disk disk,
             LogSettings settings,
-            Remedies remedies) {
+            Actions actions) {
         this.current = current;
         this.disk = disk;
         this.directory = settings.directory();
@@ -92,10 +93,10 @@ final class HealthMonitor implements AutoCloseable {
         this.ballast = new Ballast(directory, reserveBytes);
         var stalled = settings.diskStallTimeout();
         this.stall = new StallDetector(stalled, stalled.multipliedBy(FAIL_AFTER_STALLS));
-        // The state's disk may be busy with merging for a while. Nothing would be better for an end
-        // of the process: it had to apply the same again.
+        // Compactions may keep the state's disk busy for a while. Exiting would not help, since the
+        // same entries would have to be applied again.
         this.applyStall = new StallDetector(stalled.multipliedBy(5), NEVER);
-        this.remedies = remedies;
+        this.actions = actions;
     }
 
     private static ScheduledExecutorService thread(String name) {
@@ -104,27 +105,27 @@ final class HealthMonitor implements AutoCloseable {
     }
 
     void start() {
-        lookAtSpace();
-        repeat(lifeThread, this::lookAtLife);
-        repeat(diskThread, this::lookAtSpace);
+        checkSpace();
+        repeat(healthThread, this::checkServer);
+        repeat(diskThread, this::checkSpace);
     }
 
-    private void repeat(ScheduledExecutorService thread, Runnable look) {
+    private void repeat(ScheduledExecutorService thread, Runnable check) {
         var _ =
                 thread.scheduleWithFixedDelay(
-                        () -> lookOrFail(look),
+                        () -> checkOrFail(check),
                         PERIOD_MILLIS,
                         PERIOD_MILLIS,
                         TimeUnit.MILLISECONDS);
     }
 
-    /// The executor would keep an exception to itself, and never look again.
-    private void lookOrFail(Runnable look) {
+    /// Catches exceptions, which would silently cancel the periodic task.
+    private void checkOrFail(Runnable check) {
         try {
-            look.run();
+            check.run();
         } catch (RuntimeException e) {
             LOG.error("the health of this member cannot be watched", e);
-            remedies.failed("the health of this member cannot be watched: " + e);
+            actions.failed("the health of this member cannot be watched: " + e);
         }
     }
 
@@ -136,11 +137,11 @@ final class HealthMonitor implements AutoCloseable {
         return footprint.hasRoom(free, reserveBytes);
     }
 
-    /// The vote or the log is about to be written, by the calling thread or soon after it returns.
-    /// Asks the disk only if that is nearly full.
+    /// Releases ballast if needed, immediately before a write of the vote or the log. Queries the
+    /// disk only if it is nearly full.
     void makeRoom() {
         try {
-            if (isDiskFull() && ballast.giveUp(disk.freeBytes(directory))) {
+            if (isDiskFull() && ballast.release(disk.freeBytes(directory))) {
                 LOG.warn("the disk is full: a part of {}/ballast makes room for Raft", directory);
             }
         } catch (IOException e) {
@@ -148,11 +149,11 @@ final class HealthMonitor implements AutoCloseable {
         }
     }
 
-    private void lookAtSpace() {
+    private void checkSpace() {
         try {
             boolean wasFull = isDiskFull();
             free = disk.freeBytes(directory);
-            remedies.spareSpace(Math.max(0, free - reserveBytes / KEPT_FOR_LOG));
+            actions.setCompactionSpace(Math.max(0, free - reserveBytes / KEPT_FOR_LOG));
             if (isDiskFull() != wasFull) {
                 LOG.warn(
                         isDiskFull()
@@ -162,7 +163,7 @@ final class HealthMonitor implements AutoCloseable {
                         reserveBytes,
                         directory);
             }
-            if (ballast.giveUpSpare(free)) {
+            if (ballast.releaseSpare(free)) {
                 LOG.warn("the disk is full: a part of {}/ballast is given up", directory);
             } else {
                 ballast.grow(free, reserveBytes);
@@ -176,22 +177,22 @@ final class HealthMonitor implements AutoCloseable {
         }
         long now = System.nanoTime();
         if (now - handedOverNanos > handOverPause && isLeading()) {
-            // Ever more seldom: the others' disks may be as full, and each change of leader costs
-            // the clients something, and gives every lease its whole time.
+            // Back off: the other disks may be as full, and each change of leader delays clients
+            // and restarts the TTL of every lease.
             handedOverNanos = now;
             handOverPause = Math.min(2 * handOverPause, SELDOM_NANOS);
-            remedies.handOver("its disk is nearly full");
+            actions.handOver("its disk is nearly full");
         }
         if (now - shortenedNanos > AGAIN_NANOS) {
-            // Nothing is written any more that would lead to it.
+            // With writes refused, nothing else triggers a purge.
             shortenedNanos = now;
-            remedies.shortenLog(hasRoomToWrite());
+            actions.shortenLog(hasRoomToWrite());
         }
     }
 
-    /// Making the state durable takes space before any is given back, and a state that finds none
-    /// ends the member. This bound lies below that for deletes: otherwise they could end where
-    /// nothing gives space back.
+    /// Returns whether there is space for a flush, which takes space before it frees any, and stops
+    /// the member if it finds none. The threshold is below that for deletes, so that the space of
+    /// the last accepted deletes can still be reclaimed.
     private boolean hasRoomToWrite() {
         return free >= reserveBytes / 8 * 3;
     }
@@ -201,70 +202,73 @@ final class HealthMonitor implements AutoCloseable {
         return server != null && server.division().getInfo().isLeader();
     }
 
-    private void lookAtLife() {
+    private void checkServer() {
         var server = current.get();
         if (server == null || server.isClosing()) {
             return;
         }
         if (ExitUtils.isTerminated()) {
-            // Ratis wanted to end the process; RatisServer keeps it from doing so with no word.
-            remedies.failed("Raft has failed: " + ExitUtils.getFirstExitException());
+            // Ratis tried to exit the process, which RatisServer prevents so that we can report the
+            // reason.
+            actions.failed("Raft has failed: " + ExitUtils.getFirstExitException());
             return;
         }
-        deadLooks = server.isDead() ? deadLooks + 1 : 0;
-        if (deadLooks > 0) {
-            if (deadLooks == DEAD_LOOKS_MAX) {
-                remedies.failed("Raft has stopped on this node");
+        deadChecks = server.isDead() ? deadChecks + 1 : 0;
+        if (deadChecks > 0) {
+            if (deadChecks == DEAD_CHECKS_MAX) {
+                actions.failed("Raft has stopped on this node");
             }
             return;
         }
         if (isVoteUnwritten(server)) {
-            remedies.failed("cannot write this member's vote to disk");
+            actions.failed("cannot write this member's vote to disk");
         }
-        // Flushed first: what is flushed between the two calls must not look like a stall.
+        // Read the flush index first, so that a flush between the two reads does not look like a
+        // stall.
         long flushed = server.division().getRaftLog().getFlushIndex();
-        switch (stall.look(System.nanoTime(), server.lastIndex(), flushed)) {
+        switch (stall.check(System.nanoTime(), server.lastIndex(), flushed)) {
             case NONE -> {}
-            case STEP_DOWN -> remedies.stepDown("its disk hangs");
-            case FAIL -> remedies.failed("the disk hangs: no write of the log ends");
+            case STEP_DOWN -> actions.stepDown("its disk hangs");
+            case FAIL -> actions.failed("the disk hangs: no write of the log ends");
         }
-        lookAtApply(server);
+        checkApply(server);
     }
 
-    /// A leader whose state takes nothing cannot answer anybody.
-    private void lookAtApply(RatisServer server) {
+    /// Steps down if apply has stalled, because such a leader can serve no client.
+    private void checkApply(RatisServer server) {
         long applied = server.division().getInfo().getLastAppliedIndex();
         long committed = server.division().getRaftLog().getLastCommittedIndex();
-        var advice = applyStall.look(System.nanoTime(), committed, applied);
+        var advice = applyStall.check(System.nanoTime(), committed, applied);
         applyStalledSeconds = TimeUnit.NANOSECONDS.toSeconds(applyStall.stalledNanos());
         if (advice == StallDetector.Advice.STEP_DOWN) {
             LOG.warn(
                     "nothing was applied to this node's state for {} s: {} entries wait",
                     applyStalledSeconds,
                     committed - applied);
-            remedies.stepDown("its state takes nothing");
+            actions.stepDown("its state takes nothing");
         }
     }
 
-    /// For how long entries have been waiting to be applied, and none was.
+    /// Returns how long committed entries have been waiting without any being applied.
     long applyStalledSeconds() {
         return applyStalledSeconds;
     }
 
-    /// For ten seconds: a slow disk writes it in the end.
+    /// Returns true when the own vote has stayed unwritten for ten seconds, which a merely slow
+    /// disk would not need.
     private boolean isVoteUnwritten(RatisServer server) {
         try {
-            unwrittenLooks = server.isVoteUnwritten() ? unwrittenLooks + 1 : 0;
+            unwrittenChecks = server.isVoteUnwritten() ? unwrittenChecks + 1 : 0;
         } catch (IOException e) {
             LOG.warn("the own vote cannot be read", e);
-            unwrittenLooks++;
+            unwrittenChecks++;
         }
-        return unwrittenLooks == UNWRITTEN_LOOKS_MAX;
+        return unwrittenChecks == UNWRITTEN_CHECKS_MAX;
     }
 
     @Override
     public void close() {
-        lifeThread.shutdownNow();
+        healthThread.shutdownNow();
         diskThread.shutdownNow();
     }
 }

@@ -12,13 +12,13 @@ import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/// Sends nothing, in the place of an [Appender] that Ratis wants too many.
+/// A do-nothing substitute for a surplus [Appender] that Ratis creates.
 ///
-/// Whoever is elected in the middle of a promotion finds the replica in both halves of the change:
-/// as a voter after it, and as a replica before. Ratis begins an appender for each part and then
-/// stumbles over the second: that member would call itself the leader and never lead. And a
-/// promoted replica that is elected itself would send its own log to itself. So one of the two does
-/// nothing, and has a name of its own.
+/// A leader elected during a promotion finds the replica in both halves of the joint configuration:
+/// as a new voter and as an old listener. Ratis creates an appender for each and fails on the
+/// second, after which the member holds leadership but never serves. A promoted replica that is
+/// itself elected would replicate to itself. In both cases the surplus appender is replaced by this
+/// one, under a distinct name.
 final class IdleAppender extends LogAppenderBase {
 
     private final RaftPeerId name;
@@ -28,9 +28,10 @@ final class IdleAppender extends LogAppenderBase {
         this.name = RaftPeerId.valueOf(follower.getId() + "-before");
     }
 
-    /// Null if the follower needs an appender that works. Under Ratis' lock.
+    /// Returns a substitute, or null if the follower needs a real appender. Called under Ratis'
+    /// lock.
     ///
-    /// @param last what this answered last
+    /// @param last the substitute that was returned most recently
     static @Nullable IdleAppender instead(
             RaftServer.Division division,
             LeaderState leader,
@@ -41,7 +42,7 @@ final class IdleAppender extends LogAppenderBase {
             forget(leader, id);
             return new IdleAppender(division, leader, follower);
         }
-        // Ratis counts what the second of them confirms.
+        // Of the two appenders, Ratis counts the acknowledgements of the second.
         boolean isSecond =
                 last != null
                         && last.getLeaderState().equals(leader)
@@ -58,8 +59,8 @@ final class IdleAppender extends LogAppenderBase {
                 && newest.getCurrentPeers().stream().anyMatch(peer -> peer.getId().equals(id));
     }
 
-    /// Ratis would count the leader's own log, and its follower's of the same name, which stays
-    /// empty: where one of three voters is lost, nothing would be committed any more.
+    /// Removes the leader from its own followers. Ratis would count that follower's empty log too,
+    /// and could not commit with one of three voters down.
     private static void forget(LeaderState leader, RaftPeerId self) {
         try {
             var followers = leader.getClass().getDeclaredField("followerInfoMap");

@@ -14,39 +14,40 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A leader that was elected for its log, and has much of it still to apply, leads only until a
-/// voter that has applied more has that log too.
+/// Passes leadership on from a newly elected leader with a large apply backlog, as soon as a voter
+/// that has applied more has caught up with its log.
 ///
-/// A member that has just been started gets new entries at once, and applies the old ones for
-/// seconds. If the leader dies then, it may have one entry more than the others: nobody else can be
-/// elected, and nobody could write until it is through.
+/// A restarted member receives new entries at once, but needs seconds to apply the old ones. If the
+/// leader dies then, the restarted member may have one entry more than the others. Only it can be
+/// elected, and nobody could write until it has applied its backlog.
 ///
-/// Ratis hands over only from a leader that is ready, so its last step is taken here: the heir is
-/// told to stand for election. That is an election like any other, and decides nothing but who
-/// leads. Any thread.
+/// Ratis transfers leadership only from a ready leader, so this class performs the last step of a
+/// transfer itself: it tells the successor to start an election. That is an ordinary election, so
+/// safety is not affected. Thread-safe.
 final class InterimLeader {
 
     private static final Logger LOG = LoggerFactory.getLogger(InterimLeader.class);
 
-    /// Within an election timeout.
-    private static final int LOOKS = 10;
+    /// Checks per election timeout.
+    private static final int CHECKS = 10;
 
-    private static final long LOOK_MILLIS = 10;
+    private static final long POLL_MILLIS = 10;
 
-    /// An heir has no more than this part of the leader's work left.
+    /// A successor's backlog must be smaller than the leader's by at least this factor.
     private static final int PART = 4;
 
-    /// The number of the call, by which an heir knows who asks. Ratis leaves it at 0.
+    /// The call id by which a successor recognizes this class's request. Ratis' own requests have
+    /// 0.
     private static final long CALL = 1;
 
     private final GroupChanges.Followers followers;
     private final Function<Member, Fitness> fitness;
     private final Duration electionTimeout;
 
-    /// Written by whoever offers; read by proposers.
+    /// Written by the thread that offers leadership, read by proposers.
     private volatile long offeringUntil = System.nanoTime();
 
-    /// @param fitness what another member says of itself; may block for a moment
+    /// @param fitness asks another member for its fitness; may block briefly
     InterimLeader(
             GroupChanges.Followers followers,
             Function<Member, Fitness> fitness,
@@ -56,33 +57,35 @@ final class InterimLeader {
         this.electionTimeout = electionTimeout;
     }
 
-    /// Whether no command may be taken, since the heir would lack it and lose its election.
+    /// Returns whether proposals must be refused, since the successor would lack them and lose its
+    /// election.
     boolean isOffering() {
         return System.nanoTime() - offeringUntil < 0;
     }
 
-    /// Blocks until this member is ready, or leads no more.
+    /// Looks for a better leader until this member is ready or no longer leads. Blocks.
     void lead(RatisServer server) throws InterruptedException {
         long term = server.term();
-        var pace = new Pace(server);
+        var pace = new ApplyRate(server);
         while (isPreparing(server, term)) {
-            Thread.sleep(electionTimeout.dividedBy(LOOKS));
-            var heir = isPreparing(server, term) && pace.takesLong() ? heir(server) : null;
-            // Once more: the others may have taken their time to answer.
-            if (heir != null && pace.takesLong()) {
-                passOn(server, term, heir);
+            Thread.sleep(electionTimeout.dividedBy(CHECKS));
+            var successor =
+                    isPreparing(server, term) && pace.takesLong() ? findSuccessor(server) : null;
+            // Check again, because the other members may have been slow to respond.
+            if (successor != null && pace.takesLong()) {
+                passOn(server, term, successor);
             }
         }
     }
 
-    /// How fast the state takes what is committed.
-    private final class Pace {
+    /// Measures how fast committed entries are applied.
+    private final class ApplyRate {
 
         private final RatisServer server;
         private long began = System.nanoTime();
         private long first;
 
-        Pace(RatisServer server) {
+        ApplyRate(RatisServer server) {
             this.server = server;
             this.first = server.division().getInfo().getLastAppliedIndex();
         }
@@ -91,7 +94,7 @@ final class InterimLeader {
             long applied = server.division().getInfo().getLastAppliedIndex();
             long left = server.division().getRaftLog().getLastCommittedIndex() - applied;
             if (left <= 0) {
-                // The wait for a majority says nothing of it.
+                // Time spent waiting for a majority says nothing about the apply rate.
                 began = System.nanoTime();
                 first = applied;
                 return false;
@@ -101,15 +104,16 @@ final class InterimLeader {
         }
     }
 
-    /// Waits for half a timeout at most: a heartbeat that was on its way may end the candidacy.
-    private void passOn(RatisServer server, long term, RaftPeerId heir)
+    /// Offers leadership and waits for half a timeout at most, since a heartbeat in flight may end
+    /// the successor's candidacy.
+    private void passOn(RatisServer server, long term, RaftPeerId successor)
             throws InterruptedException {
         offeringUntil = System.nanoTime() + electionTimeout.dividedBy(2).toNanos();
         try {
-            if (isPreparing(server, term) && offer(server, heir)) {
-                LOG.info("much of the log is still to be applied here: {} is to lead", heir);
+            if (isPreparing(server, term) && offer(server, successor)) {
+                LOG.info("much of the log is still to be applied here: {} is to lead", successor);
                 while (server.term() == term && isOffering()) {
-                    Thread.sleep(LOOK_MILLIS);
+                    Thread.sleep(POLL_MILLIS);
                 }
             }
         } finally {
@@ -126,33 +130,35 @@ final class InterimLeader {
                 && server.term() == term;
     }
 
-    /// Whether `left` entries take longer than another election, at the pace so far.
+    /// Returns whether applying `left` entries at the rate so far takes longer than another
+    /// election.
     static boolean takesLong(long left, long done, Duration spent, Duration electionTimeout) {
         var needed = spent.multipliedBy(left).dividedBy(done + 1);
         return needed.compareTo(electionTimeout.dividedBy(2)) > 0;
     }
 
-    /// The voter that has applied most, of those that have the whole log and are far ahead.
-    private @Nullable RaftPeerId heir(RatisServer server) {
+    /// Returns the voter that has applied most, if it has the whole log and is far ahead of this
+    /// member; else null.
+    private @Nullable RaftPeerId findSuccessor(RatisServer server) {
         if (MemberLists.isAnyPreferred(server.voters())) {
-            // One of a lower priority would get no vote from this member.
+            // This member would not vote for a successor of lower priority.
             return null;
         }
         long last = server.lastIndex();
-        RaftPeerId heir = null;
+        RaftPeerId successor = null;
         long most = Fitness.UNKNOWN.applied();
         for (var voter : server.voters()) {
-            var member = RaftNames.member(voter);
+            var member = RatisTypes.member(voter);
             if (!voter.getId().equals(server.peerId) && hasAll(member, last)) {
                 var said = fitness.apply(member);
                 if (!said.isDiskFull() && said.applied() > most) {
-                    heir = voter.getId();
+                    successor = voter.getId();
                     most = said.applied();
                 }
             }
         }
         long left = last - server.division().getInfo().getLastAppliedIndex();
-        return left > 0 && (last - most) * PART <= left ? heir : null;
+        return left > 0 && (last - most) * PART <= left ? successor : null;
     }
 
     private boolean hasAll(Member member, long last) {
@@ -160,21 +166,22 @@ final class InterimLeader {
                 && followers.silentMillis(member.id()) < electionTimeout.toMillis();
     }
 
-    /// What a request says, be it of this class or of Ratis. A leader's last entry is of its term.
+    /// Decodes an election request, whether this class or Ratis sent it. A leader's last entry has
+    /// the leader's term.
     static LeadershipOffer read(StartLeaderElectionRequestProto request) {
         return new LeadershipOffer(
                 request.getLeaderLastEntry().getTerm() + 1,
                 request.getServerRequest().getCallId() == CALL);
     }
 
-    /// Whether the heir stands for election now.
-    private static boolean offer(RatisServer server, RaftPeerId heir) {
+    /// Tells the successor to start an election, and returns whether it did.
+    private static boolean offer(RatisServer server, RaftPeerId successor) {
         var request =
                 StartLeaderElectionRequestProto.newBuilder()
                         .setServerRequest(
                                 RaftRpcRequestProto.newBuilder()
                                         .setRequestorId(server.peerId.toByteString())
-                                        .setReplyId(heir.toByteString())
+                                        .setReplyId(successor.toByteString())
                                         .setCallId(CALL)
                                         .setRaftGroupId(
                                                 ProtoUtils.toRaftGroupIdProtoBuilder(
@@ -188,7 +195,7 @@ final class InterimLeader {
                                     request.setLeaderLastEntry(last.toProto()).build());
             return answer.getServerReply().getSuccess();
         } catch (IOException | IllegalStateException e) {
-            LOG.debug("{} was not told to stand for election", heir, e);
+            LOG.debug("{} was not told to stand for election", successor, e);
             return false;
         }
     }

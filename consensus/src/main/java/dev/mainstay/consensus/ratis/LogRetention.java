@@ -5,20 +5,20 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/// How much of a log stays on disk behind the state, so that a member that was away for a short
-/// time need not fetch the whole state. A file of the log stays whole or goes.
+/// How much log to retain before the durable state, so that a member that was briefly away needs no
+/// checkpoint. Segments are kept or purged whole.
 ///
-/// Ratis itself counts entries, of which one may have a few bytes or some megabytes.
+/// Ratis itself counts only entries, whose sizes range from bytes to megabytes.
 ///
-/// @param bytes at most, beside the file that is being written
-/// @param entries no more files than it takes for so many
+/// @param bytes the most bytes to retain, not counting the open segment
+/// @param entries retain no more segments than this many entries need
 record LogRetention(long bytes, long entries) {
 
     private static final long NONE = -1;
 
-    /// The last index that may go, or -1.
+    /// Returns the last index that may be purged, or -1.
     ///
-    /// @param current where the files of the log are
+    /// @param current the directory of the segments
     /// @param last the log's last index
     long purgeable(Path current, long last) throws IOException {
         long size = 0;

@@ -11,12 +11,12 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares the log on disk with the state, before Ratis opens the log, on the starting thread.
+/// Checks the log on disk against the state at startup, before Ratis opens the log.
 ///
-/// A member that stopped between adopting a checkpoint and installing it has a state ahead of its
-/// log. Ratis keeps the open segment then, and refuses every later entry ("gap between start index
-/// and first entry to append"). All of such a log is covered by the state: it is dropped. One that
-/// ends before a state which it has made itself does not get here: [TornTail] refuses it.
+/// A member that stopped between adopting and installing a checkpoint has a state ahead of its log.
+/// Ratis would keep the open segment and refuse every later entry ("gap between start index and
+/// first entry to append"). The state covers that whole log, so the log is deleted. A log that ends
+/// before a state built from that same log is damaged, and [TornTail] has already refused it.
 final class LogStateCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogStateCheck.class);
@@ -43,7 +43,7 @@ final class LogStateCheck {
         var log = Segment.read(holder.file());
         var last = log.find(covered);
         if (last.isEmpty()) {
-            // The open segment was looked at before (`TornTail`): it ends where its entries end.
+            // `TornTail` has already checked the open segment, so it is short and not damaged.
             boolean endsBefore = holder.isOpen() || holder.end() < covered;
             if (!endsBefore || !holder.equals(segments.getLast())) {
                 throw new IOException(
@@ -66,7 +66,7 @@ final class LogStateCheck {
         }
     }
 
-    /// From the end: what is left after a crash is overtaken as well.
+    /// Deletes the newest segment first, so that what a crash leaves also ends before the state.
     private static void drop(List<SegmentFile> segments, Path current) throws IOException {
         for (var segment : segments.reversed()) {
             Files.delete(segment.file());

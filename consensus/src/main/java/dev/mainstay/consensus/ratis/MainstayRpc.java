@@ -18,43 +18,44 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
-/// How Ratis' members talk to each other: what comes in over a [RaftPort] goes through
-/// [GroupGuards], and what a leader sends, and when, is [Appender]'s. Made by Ratis, by name; runs
-/// on its threads.
+/// Plugs our transport into Ratis, which instantiates this class by name. Incoming requests arrive
+/// at a [RaftPort] and pass through [GroupGuards]. A leader sends through one [Appender] per
+/// follower.
 public final class MainstayRpc implements RpcType {
 
     static final String HOOKS = "mainstay.hooks";
     static final String PORT = "mainstay.port";
 
     /// Where this member listens.
-    record Port(InetSocketAddress address, PeerEncryption encryption, RaftPort.Wires wires) {}
+    record Port(
+            InetSocketAddress address, PeerEncryption encryption, RaftPort.NetworkFaults wires) {}
 
     /// What the transport needs of the member it serves.
     interface Hooks {
 
-        /// A new term or entries are about to be written, though the disk may be full.
+        /// Frees disk space if needed, because a new term or entries are about to be written.
         void makeRoom();
 
         /// Makes the vote that was just given durable.
         void voted() throws IOException;
 
-        /// A leader said that so much is committed; this member's log may not have it yet.
+        /// Reports a leader's commit index, which may be beyond this member's log.
         void committed(long index);
 
-        /// A leader began to follow this follower's progress.
+        /// Reports that this leader has begun to track a follower.
         void appending(FollowerInfo follower);
 
-        /// The thread that calls this begins to send to it.
-        void feeding(FollowerInfo follower);
+        /// Reports that the calling thread begins to replicate to a follower.
+        void replicating(FollowerInfo follower);
 
-        /// The process of the leader that this member followed has ended.
+        /// Reports that the process of this member's leader has exited.
         void leaderDied(MemberId leader);
 
-        /// The leader asks this member to stand for the next term.
+        /// Reports that the leader asks this member to campaign for the next term.
         void offered(LeadershipOffer offer);
 
-        /// See [PeerRequests#standsUnasked].
-        default void standsUnasked() {}
+        /// See [PeerRequests#preVoting].
+        default void preVoting() {}
 
         /// Whether a peer waits for what is committed next.
         boolean isCommitAwaited();

@@ -18,14 +18,13 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.jspecify.annotations.Nullable;
 
-/// A connection to another member for one kind of request. Whoever asks sends and waits itself, on
-/// one thread; after a failure the next request makes the connection anew, to the address that the
-/// member has then.
+/// A connection to another member for one kind of request. One thread sends a request and waits for
+/// the response. After a failure, the next request reconnects to the member's current address.
 final class MemberConnection implements Closeable {
 
     private static final int CONNECT_MILLIS_MAX = 1_000;
 
-    /// Who works longer on an answer says so every second.
+    /// The read timeout. A peer that needs longer sends a keepalive every second.
     private static final int SILENT_MILLIS_MAX = 3_000;
 
     private static final int PIECE_BYTES = 1 << 16;
@@ -36,15 +35,15 @@ final class MemberConnection implements Closeable {
     private final Supplier<String> address;
     private final PeerEncryption encryption;
 
-    /// Closed by whoever no longer wants to wait.
+    /// Any thread may close the socket to abort a request.
     private final AtomicReference<@Nullable Socket> socket = new AtomicReference<>();
 
-    /// What travels over the socket. Of the thread that asks.
-    private PeerEncryption.@Nullable Line line;
+    /// The streams of the socket. Requesting thread only.
+    private PeerEncryption.@Nullable Streams line;
 
     private volatile boolean isClosed;
 
-    /// Since when the other side has taken nothing of what is being written.
+    /// When the current write last made progress. Written by the requesting thread.
     private volatile long writingSinceNanos = NOT_WRITING;
 
     /// @param address `host:port`, looked up for each connection
@@ -59,8 +58,10 @@ final class MemberConnection implements Closeable {
         this.encryption = encryption;
     }
 
-    /// @throws IOException there is no answer, and nobody knows what became of the request, or the
-    ///   member says why it gives none
+    /// Sends a request and waits for its response.
+    ///
+    /// @throws IOException if the peer refuses the request, or if no response arrives and the
+    ///   request's effect is unknown
     <A> A ask(MessageLite request, Parser<A> answers) throws IOException {
         try {
             var open = line;
@@ -69,7 +70,7 @@ final class MemberConnection implements Closeable {
                 line = open;
             }
             write(open.out(), WireFormat.request(request));
-            // What comes is read whole: nothing stays in a buffer that is thrown away.
+            // Each response is read completely, so discarding this buffer loses nothing.
             var in = new DataInputStream(new BufferedInputStream(open.in(), 512));
             var answer = WireFormat.answer(in);
             while (answer == null) {
@@ -77,8 +78,8 @@ final class MemberConnection implements Closeable {
             }
             return answers.parseFrom(answer);
         } catch (IOException e) {
-            // Also when it answers that it cannot: another one may have its address.
-            hangUp();
+            // Also close after a refusal, since another member may have taken over the address.
+            disconnect();
             throw e instanceof EOFException ? new IOException("it has hung up", e) : e;
         } finally {
             writingSinceNanos = NOT_WRITING;
@@ -94,31 +95,32 @@ final class MemberConnection implements Closeable {
         writingSinceNanos = NOT_WRITING;
     }
 
-    /// For another thread, now and then: a write into a dead connection has no time limit.
-    void hangUpIfStuck() {
+    /// Closes the socket if a write is stuck. Another thread calls this periodically, because
+    /// socket writes have no timeout.
+    void disconnectIfStuck() {
         long since = writingSinceNanos;
         if (since != NOT_WRITING
                 && System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(SILENT_MILLIS_MAX)) {
-            hangUp();
+            disconnect();
         }
     }
 
-    private PeerEncryption.Line connect() throws IOException {
+    private PeerEncryption.Streams connect() throws IOException {
         var made = new Socket();
         socket.set(made);
         if (isClosed) {
             throw new InterruptedIOException("closed");
         }
-        var at = found(address.get());
+        var at = resolve(address.get());
         made.connect(at, CONNECT_MILLIS_MAX);
         made.setTcpNoDelay(true);
         made.setSoTimeout(SILENT_MILLIS_MAX);
-        var open = encryption.toCalled(made, RaftNames.memberId(member), at.getHostString());
+        var open = encryption.secureOutgoing(made, RatisTypes.memberId(member), at.getHostString());
         open.out().write(WireFormat.greeting(kind, member));
         return open;
     }
 
-    private static InetSocketAddress found(String address) throws IOException {
+    private static InetSocketAddress resolve(String address) throws IOException {
         var otherwise = address + " is not found";
         var found =
                 UninterruptibleTask.await(
@@ -129,20 +131,20 @@ final class MemberConnection implements Closeable {
         return found;
     }
 
-    /// Of `host:port`; an IPv6 address stands in brackets.
+    /// Parses `host:port`, where an IPv6 address is in brackets.
     static InetSocketAddress socketAddress(String address) {
         int colon = address.lastIndexOf(':');
         var host = address.substring(0, colon).replace("[", "").replace("]", "");
         return new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1)));
     }
 
-    private void hangUp() {
+    private void disconnect() {
         var open = socket.getAndSet(null);
         if (open != null) {
             try {
                 open.close();
             } catch (IOException _) {
-                // It is of no use any more.
+                // The socket is discarded anyway.
             }
         }
     }
@@ -151,6 +153,6 @@ final class MemberConnection implements Closeable {
     @Override
     public void close() {
         isClosed = true;
-        hangUp();
+        disconnect();
     }
 }

@@ -28,30 +28,30 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
-/// Spreads what Ratis says to whom it concerns. Called on Ratis' threads, some of which hold its
-/// locks; the [LogListener] hears on one thread of its own, in order, except of a failure: of that
-/// at once.
+/// Dispatches Ratis' events to this member's components. It is called on Ratis' threads, some of
+/// which hold Ratis' locks. The [LogListener] is notified in order on a dedicated thread, except
+/// that a failure is reported at once.
 final class MemberEvents
         implements ApplyBridge.Events, MainstayRpc.Hooks, GroupChanges.Followers, AutoCloseable {
 
     private static final long COMMIT_AWAITED_NANOS = 20_000_000;
 
-    /// The member that this happens to. Any thread.
+    /// The member that owns this object. Thread-safe.
     interface Host {
 
-        /// Null while there is none.
+        /// Returns the running server, or null.
         @Nullable RatisServer current();
 
-        /// The same once nobody starts or closes it any more; blocks for so long.
+        /// Like [#current], but first waits for a start or close in progress.
         @Nullable RatisServer awaitServer();
 
         /// See [MainstayRpc.Hooks#makeRoom].
         void makeRoom();
 
-        /// This member has won an election. Returns at once.
+        /// Reports that this member has won an election. Returns at once.
         void elected();
 
-        /// The member cannot go on.
+        /// Reports a fatal error.
         void failed(String reason, @Nullable Throwable cause);
     }
 
@@ -67,13 +67,15 @@ final class MemberEvents
     private final MetadataCopy vote;
     private final MetadataCopy configuration;
     private final ConcurrentMap<MemberId, Follower> followers = new ConcurrentHashMap<>();
-    private final ConcurrentMap<MemberId, ReplicationThread> feeders = new ConcurrentHashMap<>();
+    private final ConcurrentMap<MemberId, ReplicationThread> replicationThreads =
+            new ConcurrentHashMap<>();
     private final AtomicLong electionsWon = new AtomicLong();
     private final ExecutorService listenerThread =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().name("log-events").daemon().factory());
 
-    /// Apply thread and Ratis' install threads; a member that was in and is out stays out.
+    /// Whether an applied configuration has contained this member. Written by the apply thread and
+    /// Ratis' install threads.
     private volatile boolean wasMember;
 
     /// Any thread writes, the appenders read.
@@ -107,15 +109,14 @@ final class MemberEvents
         this.configuration = MetadataCopy.configuration(plan.identity());
     }
 
-    /// @param begun what Ratis takes for the last answer until there is one: an election timeout
-    ///   ago
+    /// @param begun Ratis' placeholder for the last response time, an election timeout in the past
     private record Follower(FollowerInfo info, Timestamp begun) {}
 
-    private void tell(Runnable news) {
+    private void notifyListener(Runnable news) {
         try {
             listenerThread.execute(news);
         } catch (RejectedExecutionException e) {
-            // Closed: nobody wants to know any more.
+            // The log is closed, so the event no longer matters.
             assert listenerThread.isShutdown() : e;
         }
     }
@@ -126,15 +127,15 @@ final class MemberEvents
 
     @Override
     public void opening() throws IOException {
-        // What follows is older than what was heard before, if the server starts anew.
+        // A restarted server replays configurations that are older than those seen before.
         wasMember = false;
         installs.awaitAdoption();
         for (var directory : plan.identity().logDirectories()) {
-            plan.seams().disk().syncDirectory(directory);
+            plan.testHooks().disk().syncDirectory(directory);
         }
-        plan.identity().settle();
-        vote.keep();
-        configuration.keep();
+        plan.identity().consumeBootstrap();
+        vote.save();
+        configuration.save();
     }
 
     @Override
@@ -165,41 +166,42 @@ final class MemberEvents
     @Override
     public void voted() throws IOException {
         try {
-            // Whoever comes second waits, and finds it done.
+            // A second caller waits here and finds the vote already durable.
             synchronized (vote) {
-                if (!vote.isKept()) {
+                if (!vote.isSaved()) {
                     makeVoteDurable();
                 }
             }
         } catch (IOException e) {
-            // No second try after a failed sync: what it was to write may be lost for good.
+            // Never retry a failed sync: the data may be lost for good.
             failed("cannot write this member's vote to disk", e);
             throw e;
         }
     }
 
     private void makeVoteDurable() throws IOException {
-        // Side by side: an election waits for both, and each waits for the disk.
+        // Sync the directory and write the copy in parallel, since an election waits for both.
         var synced =
                 UninterruptibleTask.start(() -> {
-                    plan.seams().disk().syncDirectory(current());
+                    plan.testHooks().disk().syncDirectory(current());
                     return true;
                 });
-        vote.keep();
+        vote.save();
         if (synced.isCompletedExceptionally()
                 && synced.exceptionNow() instanceof OutOfMemoryError) {
-            // There was no thread for it. That passes, and must not end this member.
-            plan.seams().disk().syncDirectory(current());
+            // No thread could be created. That is temporary and must not stop this member.
+            plan.testHooks().disk().syncDirectory(current());
         } else {
             UninterruptibleTask.join(synced);
         }
     }
 
-    /// What Ratis could not write, it only logs. Nor does its file say what was applied: a leader
-    /// that asks for an install writes an older one into it at any moment.
+    /// Saves a copy of the applied configuration. Ratis' own file is not reliable: Ratis only logs
+    /// write errors, and an install request may overwrite the file with an older configuration at
+    /// any time.
     private void keepConfiguration(LogEntryProto entry) {
         try {
-            configuration.keep(entry.toByteArray());
+            configuration.save(entry.toByteArray());
         } catch (IOException e) {
             failed("cannot write the configuration of the group", e);
         }
@@ -210,7 +212,7 @@ final class MemberEvents
         committed.accumulateAndGet(index, Math::max);
     }
 
-    /// The highest index that any leader called committed.
+    /// Returns the highest commit index that any leader has reported.
     long committed() {
         return committed.get();
     }
@@ -218,22 +220,22 @@ final class MemberEvents
     @Override
     public void appending(FollowerInfo follower) {
         followers.put(
-                RaftNames.memberId(follower.getId()),
+                RatisTypes.memberId(follower.getId()),
                 new Follower(follower, follower.getLastRpcResponseTime()));
     }
 
     @Override
-    public void feeding(FollowerInfo follower) {
+    public void replicating(FollowerInfo follower) {
         appending(follower);
-        feeders.put(RaftNames.memberId(follower.getId()), ReplicationThread.here());
+        replicationThreads.put(RatisTypes.memberId(follower.getId()), ReplicationThread.here());
     }
 
-    /// What sent, or sends, this member's log there.
-    @Nullable ReplicationThread feeder(MemberId member) {
-        return feeders.get(member);
+    /// Returns the thread that replicates, or last replicated, to `member`.
+    @Nullable ReplicationThread replicationThread(MemberId member) {
+        return replicationThreads.get(member);
     }
 
-    /// On a thread that may wait.
+    /// Runs on a thread that may block.
     @Override
     public void leaderDied(MemberId leader) {
         var server = host.current();
@@ -247,9 +249,9 @@ final class MemberEvents
         this.offer = offer;
     }
 
-    /// A switchover that came to nothing is not why this member may lead next.
+    /// Forgets a failed switchover, which must not count as the reason for the coming election.
     @Override
-    public void standsUnasked() {
+    public void preVoting() {
         if (!offer.isPassedOn()) {
             offer = LeadershipOffer.NONE;
         }
@@ -273,7 +275,7 @@ final class MemberEvents
     @Override
     public LogIndex matchIndex(MemberId member) {
         var follower = followers.get(member);
-        return follower == null ? LogIndex.NONE : RaftNames.index(follower.info().getMatchIndex());
+        return follower == null ? LogIndex.NONE : RatisTypes.index(follower.info().getMatchIndex());
     }
 
     @Override
@@ -301,7 +303,7 @@ final class MemberEvents
     @Override
     public void leaderChanged(@Nullable MemberId leader) throws IOException {
         if (self.equals(leader)) {
-            // The candidate's vote for itself, before anything is sent as leader.
+            // Make the candidate's own vote durable before it sends anything as the leader.
             voted();
             electionsWon.incrementAndGet();
             host.elected();
@@ -311,14 +313,14 @@ final class MemberEvents
         }
         var server = host.current();
         long term = server == null ? 0 : server.term();
-        tell(() -> listener.leaderChanged(leader, term));
+        notifyListener(() -> listener.leaderChanged(leader, term));
     }
 
     @Override
     public void leadershipReady(long term) {
-        // A group can have its leader before the server that it runs on has started, and who hears
-        // of it looks at that.
-        tell(() -> {
+        // The election can finish before the server's start has returned, and the listener needs
+        // the started server.
+        notifyListener(() -> {
             if (host.awaitServer() != null) {
                 listener.leadershipReady(term);
             }
@@ -327,7 +329,7 @@ final class MemberEvents
 
     @Override
     public void leadershipLost() {
-        tell(() -> {
+        notifyListener(() -> {
             rounds.leadershipLost();
             listener.leadershipLost();
         });
@@ -336,11 +338,11 @@ final class MemberEvents
     @Override
     public void membershipChanged(LogEntryProto entry) {
         keepConfiguration(entry);
-        var membership = RaftNames.membership(entry.getConfigurationEntry());
+        var membership = RatisTypes.membership(entry.getConfigurationEntry());
         boolean isMember = membership.find(self).isPresent();
         boolean isOut = wasMember && !isMember;
         wasMember |= isMember;
-        tell(() -> listener.membershipChanged(membership));
+        notifyListener(() -> listener.membershipChanged(membership));
         if (isOut) {
             checkRemoval(membership);
         }
@@ -353,8 +355,8 @@ final class MemberEvents
         }
     }
 
-    /// Nobody sends a replica the entry that removes it, and it never stands for election, where a
-    /// voter would be told. So one that has heard of no leader for long asks.
+    /// Makes a replica that has long had no leader ask whether it was removed. Nobody sends a
+    /// replica the entry that removes it, and it never campaigns, which is how a voter finds out.
     void watchReplica(ScheduledExecutorService timer, Executor workers) {
         long patience = plan.settings().electionTimeout().multipliedBy(5).toMillis();
         var _ =
@@ -378,7 +380,8 @@ final class MemberEvents
         }
     }
 
-    /// A member that was removed is closed by Ratis, and that is no failure.
+    /// Returns whether this member appears to be removed. Ratis closes such a member, which is not
+    /// a failure.
     boolean isRemoved() {
         return isRemoved.get();
     }
@@ -423,7 +426,8 @@ final class MemberEvents
             failed("Raft has stopped on this node", null);
             return;
         }
-        // Ratis also ends here when an election broke off, because a vote could not be written.
+        // Ratis also closes the member this way when it could not write its vote during an
+        // election.
         try {
             makeVoteDurable();
             checkRemoval(server.membership());

@@ -15,8 +15,8 @@ import org.apache.ratis.protocol.SetConfigurationRequest.Arguments;
 import org.apache.ratis.protocol.SetConfigurationRequest.Mode;
 import org.jspecify.annotations.Nullable;
 
-/// The voters and replicas of a group as lists of Ratis' peers: who is in them, what they become by
-/// a change, and how the leader is told of it.
+/// Queries and edits the lists of voters and replicas as Ratis peers, and submits new
+/// configurations to the leader.
 final class MemberLists {
 
     private MemberLists() {}
@@ -39,21 +39,21 @@ final class MemberLists {
             List<RaftPeer> present, @Nullable Member add, @Nullable MemberId remove)
             throws LogOperationException {
         var next = new ArrayList<RaftPeer>();
-        // Also what a change of addresses that broke off half-way has left.
+        // This also resets a priority left by an interrupted address change.
         present.forEach(peer -> next.add(withPriority(peer, 0)));
         if (add != null
                 && !add.id().equals(remove)
                 && next.stream()
-                        .anyMatch(peer -> peer.getId().equals(RaftNames.peerId(add.id())))) {
+                        .anyMatch(peer -> peer.getId().equals(RatisTypes.peerId(add.id())))) {
             throw alreadyThere(add);
         }
         if (remove != null
-                && !next.removeIf(peer -> peer.getId().equals(RaftNames.peerId(remove)))) {
+                && !next.removeIf(peer -> peer.getId().equals(RatisTypes.peerId(remove)))) {
             throw new LogOperationException(
                     Kind.NO_SUCH_MEMBER, remove + " is no voter of the group");
         }
         if (add != null) {
-            next.add(RaftNames.peer(add));
+            next.add(RatisTypes.peer(add));
         }
         if (next.isEmpty()) {
             throw new LogOperationException(Kind.FAILED, "the last voter cannot be removed");
@@ -70,23 +70,23 @@ final class MemberLists {
     }
 
     static boolean isVoter(RatisServer server, MemberId member) {
-        var id = RaftNames.peerId(member);
+        var id = RatisTypes.peerId(member);
         return server.voters().stream().anyMatch(voter -> voter.getId().equals(id));
     }
 
     static boolean isReplica(RatisServer server, MemberId member) {
-        var id = RaftNames.peerId(member);
+        var id = RatisTypes.peerId(member);
         return server.replicas().stream().anyMatch(replica -> replica.getId().equals(id));
     }
 
-    /// Whoever listens there answers only for itself: the group would count on a member that nobody
-    /// can reach.
+    /// Refuses an address that another member has. The process there responds only under its own
+    /// id, so the new member would be unreachable.
     static void requireOwnAddress(RatisServer server, Member add, @Nullable MemberId remove)
             throws LogOperationException {
         var members = new ArrayList<>(server.voters());
         members.addAll(server.replicas());
         for (var voter : members) {
-            var id = RaftNames.memberId(voter.getId());
+            var id = RatisTypes.memberId(voter.getId());
             if (voter.getAddress().equals(add.raftAddress())
                     && !id.equals(add.id())
                     && !id.equals(remove)) {
@@ -104,7 +104,7 @@ final class MemberLists {
                 Kind.ALREADY_A_MEMBER, member.id() + " is a member already");
     }
 
-    /// Nobody is a voter and a replica.
+    /// Sets the voters, and removes any new voter from the replicas.
     static void set(
             RatisServer server, List<RaftPeer> present, List<RaftPeer> next, Duration timeout)
             throws LogOperationException, InterruptedException {

@@ -11,11 +11,12 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ends a member that seems to have been removed from its group, and gives its data up if it was.
+/// Stops a member that appears to be removed from its group, and retires its data directory if the
+/// removal is confirmed.
 ///
-/// Ratis says so already when the newest configuration in the own log lacks the member, and when
-/// the leader's does while a checkpoint is on its way. Neither need ever be committed: the group
-/// then still counts on this member's vote. So whoever leads is asked.
+/// Ratis reports a removal as soon as the newest configuration in the local log lacks the member,
+/// or the leader's configuration does during a checkpoint fetch. That configuration may never
+/// commit, and the group then still needs this member's vote. So this class asks the leader.
 final class MemberRemoval {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberRemoval.class);
@@ -27,7 +28,7 @@ final class MemberRemoval {
     private final Duration patience;
     private volatile boolean isClosed;
 
-    /// @param patience how long the others may take to have a leader
+    /// @param patience how long to wait for the other members to have a leader
     MemberRemoval(Identity identity, Peers peers, LogListener listener, Duration patience) {
         this.identity = identity;
         this.peers = peers;
@@ -35,7 +36,7 @@ final class MemberRemoval {
         this.patience = patience;
     }
 
-    /// On a thread of its own: an election may have to end first.
+    /// Checks the removal on its own thread, since an election may have to finish first.
     void check(List<Member> others) {
         Thread.ofPlatform().name("removal").daemon().start(() -> end(others));
     }
@@ -60,14 +61,15 @@ final class MemberRemoval {
         }
     }
 
-    /// Whether one of them leads and says so now. Blocks.
+    /// Returns whether one of `others` is the leader and confirms the removal now. Blocks.
     boolean isCertain(List<Member> others) {
         return others.stream()
                 .anyMatch(other ->
                         peers.takesPart(other, identity.member()).equals(Optional.of(false)));
     }
 
-    /// The leader may apply the removal a moment later, so "yes" counts only in the end.
+    /// Asks repeatedly whether this member is still in the group. A "yes" counts only at the
+    /// deadline, because the leader may apply the removal a moment later.
     private Optional<Boolean> ask(List<Member> others) {
         long begin = System.nanoTime();
         var last = Optional.<Boolean>empty();

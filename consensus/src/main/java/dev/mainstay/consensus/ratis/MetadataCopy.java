@@ -19,18 +19,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A copy of one of Ratis' small files, as it was when this member last relied on it. Any thread.
+/// A backup copy of Ratis' vote file or configuration file, as of the last time this member relied
+/// on it. Thread-safe.
 ///
-/// Ratis replaces these files by new ones also when writing the new one failed: after a disk was
-/// full they are empty or cut off, and the member could not start again, or with a term that is too
-/// small. The copy is put back then.
+/// Ratis replaces these files even when writing the new version failed. After a full disk they may
+/// be empty or truncated, and the member would not start, or would start with too low a term. The
+/// copy is then restored.
 ///
-/// *The vote*: one that could not be written was not answered, so the last answered one is what
-/// this member has to remember. A term that it only heard of may be forgotten, but not one from
-/// which it has acknowledged entries: the log has its number.
+/// *The vote*: a vote that could not be written was never sent, so the member only has to remember
+/// the last vote that it sent. It may forget a term that it has merely seen. It must not forget a
+/// term in which it acknowledged entries, but the log records that term.
 ///
-/// *The configuration*: the applied entry itself is kept. One that cannot be kept ends the member
-/// before a checkpoint covers it, so it is in the log still.
+/// *The configuration*: the copy is the applied entry itself. If the copy cannot be written, the
+/// member stops before a checkpoint covers the entry, so the entry is still in the log.
 final class MetadataCopy {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataCopy.class);
@@ -70,21 +71,21 @@ final class MetadataCopy {
                 isConfiguration);
     }
 
-    /// Whether it says what it said when it was kept last.
-    synchronized boolean isKept() throws IOException {
+    /// Returns whether the copy matches the original.
+    synchronized boolean isSaved() throws IOException {
         return Files.exists(original) && Arrays.equals(Files.readAllBytes(original), kept);
     }
 
-    /// Before anybody relies on what the file says now.
-    synchronized void keep() throws IOException {
+    /// Copies the original. Call this before anything relies on its content.
+    synchronized void save() throws IOException {
         if (!Files.exists(original)) {
             return;
         }
-        keep(Files.readAllBytes(original));
+        save(Files.readAllBytes(original));
     }
 
-    /// Keeps what the file should say, whatever it says now.
-    synchronized void keep(byte[] bytes) throws IOException {
+    /// Saves `bytes` as the copy, whatever the original contains.
+    synchronized void save(byte[] bytes) throws IOException {
         if (Arrays.equals(bytes, kept)) {
             return;
         }
@@ -95,7 +96,7 @@ final class MetadataCopy {
         kept = bytes;
     }
 
-    /// Puts the copy in place of a file that is damaged. Before Ratis reads it.
+    /// Restores a damaged original from the copy. Call this before Ratis reads the original.
     synchronized void restore() throws IOException {
         if (!Files.exists(copy)) {
             forgetDamaged();
@@ -123,7 +124,8 @@ final class MetadataCopy {
         }
     }
 
-    /// A leader of a term before that of the log's last entry must not replace it.
+    /// Raises the stored term to that of the log's last entry, so that a leader of an earlier term
+    /// cannot overwrite the entry.
     private void raiseToLog(long term) throws IOException {
         long logged = SegmentFile.lastTerm(current());
         if (logged > term) {
@@ -138,7 +140,8 @@ final class MetadataCopy {
         return Objects.requireNonNull(original.getParent());
     }
 
-    /// The first configuration, and it is in the log still. A vote is never without a copy.
+    /// Deletes a damaged configuration file that has no copy. It held the first configuration,
+    /// which is still in the log. A vote always has a copy.
     private void forgetDamaged() throws IOException {
         if (isConfiguration
                 && Files.exists(original)
@@ -149,7 +152,7 @@ final class MetadataCopy {
         }
     }
 
-    /// The term that the file says now; 0 if it says none.
+    /// Returns the term in the original, or 0 if it is missing or damaged.
     synchronized long number() throws IOException {
         return Files.exists(original)
                 ? form.read(Files.readAllBytes(original)).map(Content::number).orElse(0L)
@@ -183,12 +186,12 @@ final class MetadataCopy {
 
     private interface Form {
 
-        /// Empty if the bytes are cut off.
+        /// Parses the file. Returns nothing if it is truncated.
         Optional<Content> read(byte[] bytes) throws IOException;
     }
 
-    /// @param number the term, or the configuration's log index: it never falls
-    /// @param vote of this term, empty if none
+    /// @param number the term, or the configuration's log index; it never decreases
+    /// @param vote the vote in this term, empty if none
     private record Content(long number, String vote) {
 
         boolean forgets(Content kept) {

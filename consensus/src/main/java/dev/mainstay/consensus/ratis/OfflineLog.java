@@ -10,22 +10,22 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
-/// The log on a member's disk, read while the member does not run and nobody can tell which of its
-/// last entries are committed.
+/// Reads the log of a stopped member, for recovery. It is unknown which of the last entries are
+/// committed.
 public final class OfflineLog {
 
-    /// Takes what the log holds, in order.
+    /// Receives the log's entries in order.
     public interface Reader {
 
         void apply(Entry entry);
 
-        /// An entry of Ratis' own.
+        /// Receives the position of one of Ratis' own entries.
         void advancedTo(LogPosition at);
     }
 
     private final Reader reader;
 
-    /// The index of the entry that is due.
+    /// The next expected index.
     private long next;
 
     private OfflineLog(Reader reader, long next) {
@@ -33,10 +33,10 @@ public final class OfflineLog {
         this.next = next;
     }
 
-    /// Hands over all entries behind `state`.
+    /// Passes all entries after `state` to `reader`.
     public static void read(Identity identity, LogPosition state, Reader reader)
             throws IOException, CannotStartException {
-        // A state that is ahead of its log is still the best that is left.
+        // Accept a state that is ahead of its log, since it is the best data left.
         TornTail.check(identity.logDirectory(), LogIndex.NONE);
         var log = new OfflineLog(reader, state.index().value() + 1);
         for (var segment : SegmentFile.in(identity.currentDirectory())) {

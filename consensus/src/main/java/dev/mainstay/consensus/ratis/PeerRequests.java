@@ -12,7 +12,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServer;
 
-/// What the other members ask of this one. Any thread.
+/// Handles the Raft requests of other members, and related transport events. Thread-safe.
 interface PeerRequests {
 
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
@@ -23,25 +23,27 @@ interface PeerRequests {
     /// May take long.
     InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException;
 
-    /// Another member is connected to this one.
-    default void called(MemberId member) {}
+    /// Reports that another member is connected to this one.
+    default void connected(MemberId member) {}
 
-    /// The last connection of another member has ended.
-    default void hungUp(MemberId member) {}
+    /// Reports that the last connection from another member has closed.
+    default void disconnected(MemberId member) {}
 
-    /// This member is about to write a new term, as it campaigns or hears of one meanwhile.
+    /// Reports that this member is about to write a new term, its own or one that it learned while
+    /// campaigning.
     default void termMayRise() {}
 
-    /// The leader asks this member to stand for the next term.
+    /// Reports that the leader asks this member to campaign for the next term.
     default void offered(LeadershipOffer offer) {}
 
-    /// This member asks whether it would be elected, which one that was told to stand does not.
-    default void standsUnasked() {}
+    /// Reports that this member requests pre-votes, which the target of a leadership transfer never
+    /// does.
+    default void preVoting() {}
 
-    /// This member asks the others for their votes now, and has given itself its own.
+    /// Reports that this member has voted for itself and now requests votes.
     default void campaigning() {}
 
-    /// As Ratis answers.
+    /// Returns a handler that passes requests straight to Ratis.
     static PeerRequests toRatis(RaftServer server) {
         return new PeerRequests() {
 

@@ -21,24 +21,24 @@ import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
-/// Entries on their way through Ratis. [#append] runs on the proposer's thread, fates arrive on
-/// Ratis'.
+/// Submits entries to Ratis and tracks their results. [#append] runs on the proposer thread;
+/// results arrive on Ratis' threads.
 ///
-/// `NotLeaderException` says nothing about what becomes of an entry: Ratis gives it before the
-/// append, and also at step-down for entries that are in the log and may commit later. So each
-/// proposal has a flag, set under Ratis' log lock when the entry gets its place: without it the
-/// entry is certainly not in the log, with it nobody knows.
+/// `NotLeaderException` does not say whether an entry is in the log. Ratis throws it before the
+/// append, but also at step-down for appended entries that may commit later. So each proposal has a
+/// flag, which is set under Ratis' log lock when the entry is appended. Without the flag the entry
+/// is certainly not in the log; with it the result is unknown.
 final class Proposals implements GroupCommit.Appender {
 
     private static final class Proposal {
 
-        private final GroupCommit.Fate fate;
+        private final GroupCommit.EntryCallback callback;
 
-        /// Written under Ratis' lock, read by whatever thread brings the fate.
+        /// Written under Ratis' lock, read by the thread that delivers the result.
         private volatile boolean isAppended;
 
-        Proposal(GroupCommit.Fate fate) {
-            this.fate = fate;
+        Proposal(GroupCommit.EntryCallback callback) {
+            this.callback = callback;
         }
     }
 
@@ -47,7 +47,7 @@ final class Proposals implements GroupCommit.Appender {
     private final AtomicLong calls = new AtomicLong();
     private final ConcurrentMap<Long, Proposal> pending = new ConcurrentHashMap<>();
 
-    /// Why this member takes no proposals now, whatever its role.
+    /// Supplies the reason, if any, why this member refuses proposals regardless of its role.
     interface Refusals {
 
         @Nullable Reason reason(Footprint footprint);
@@ -82,14 +82,14 @@ final class Proposals implements GroupCommit.Appender {
     }
 
     @Override
-    public void append(byte[] entry, GroupCommit.Fate fate) {
+    public void append(byte[] entry, GroupCommit.EntryCallback callback) {
         var server = current.get();
         if (server == null) {
-            fate.lost(new Refused(Reason.NOT_LEADER, null));
+            callback.lost(new Refused(Reason.NOT_LEADER, null));
             return;
         }
         long call = calls.incrementAndGet();
-        pending.put(call, new Proposal(fate));
+        pending.put(call, new Proposal(callback));
         try {
             var _ =
                     server.submit(request(server, call, entry))
@@ -115,7 +115,7 @@ final class Proposals implements GroupCommit.Appender {
         var proposal = pending.get(request.getCallId());
         if (proposal != null) {
             proposal.isAppended = true;
-            proposal.fate.placed();
+            proposal.callback.placed();
         }
     }
 
@@ -123,16 +123,16 @@ final class Proposals implements GroupCommit.Appender {
     void committed(RaftClientRequest request) {
         var proposal = pending.get(request.getCallId());
         if (proposal != null) {
-            proposal.fate.committed();
+            proposal.callback.committed();
         }
     }
 
-    /// See [ApplyBridge.Events#applied]. Ratis' own word for it may never come: its leader cannot
-    /// answer what is applied while it steps down.
+    /// See [ApplyBridge.Events#applied]. Ratis' own success reply may never come, because a leader
+    /// that steps down fails even applied entries.
     void applied(RaftClientRequest request) {
         var proposal = pending.remove(request.getCallId());
         if (proposal != null) {
-            proposal.fate.applied();
+            proposal.callback.applied();
         }
     }
 
@@ -142,7 +142,7 @@ final class Proposals implements GroupCommit.Appender {
             return;
         }
         var cause = failure == null && reply != null ? reply.getException() : failure;
-        proposal.fate.lost(lost(proposal.isAppended, cause));
+        proposal.callback.lost(lost(proposal.isAppended, cause));
     }
 
     private ProposalFailure lost(boolean isAppended, @Nullable Throwable failure) {
@@ -160,6 +160,6 @@ final class Proposals implements GroupCommit.Appender {
                 cause instanceof NotLeaderException notLeader
                         ? notLeader.getSuggestedLeader()
                         : null;
-        return leader == null ? null : RaftNames.memberId(leader.getId());
+        return leader == null ? null : RatisTypes.memberId(leader.getId());
     }
 }

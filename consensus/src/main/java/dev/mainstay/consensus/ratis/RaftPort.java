@@ -46,31 +46,32 @@ import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How this member is reached by the others, and reaches them: see [WireFormat]. Each connection
-/// that comes has a thread, which reads, has Ratis answer, and writes.
+/// The Raft port: serves the requests of other members, and sends vote and election requests.
+/// [WireFormat] describes the protocol. Each incoming connection has a thread that reads a request,
+/// passes it to Ratis, and writes the response.
 ///
-/// What is asked seldom, votes and the like, has a connection of its own each time: one that died
+/// Each vote or election request opens a new connection, because a connection that died unnoticed
 /// in an outage would cost an election.
 final class RaftPort implements RaftServerRpc {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftPort.class);
 
-    /// Connections that have not said yet whom they are for. Anybody can reach this port.
-    static final int STRANGERS_MAX = 64;
+    /// The most connections that have not yet sent a valid greeting. Anybody can reach this port.
+    static final int UNIDENTIFIED_MAX = 64;
 
-    /// Connections that have asked nothing since the last answer, or do not take it. A leader has
-    /// three to a member.
+    /// The most connections that are idle or are not reading their response. A leader has three to
+    /// each member.
     static final int SILENT_MAX = 64;
 
-    /// Requests of which a part has come. That takes members milliseconds, and up to twice 13 MB
-    /// each.
+    /// The most partly received requests. A member needs milliseconds for one, but each may take up
+    /// to twice 13 MB of memory.
     static final int SENDING_MAX = 8;
 
     private static final int SILENT_SECONDS_MAX = 20;
 
     private static final int GREETING_MILLIS_MAX = 3_000;
 
-    /// How often whoever waits hears that it does not wait in vain.
+    /// The interval of "still working" keepalives.
     private static final long WORKING_NANOS = 1_000_000_000;
 
     private static final long VOTE_NANOS_MAX = 500_000_000;
@@ -78,12 +79,13 @@ final class RaftPort implements RaftServerRpc {
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int SMALL_BYTES = 1 << 16;
 
-    /// Where tests cut wires. Both may block, and end the connection by throwing.
-    interface Wires {
+    /// Lets tests inject network faults. The methods may block, or close the connection by
+    /// throwing.
+    interface NetworkFaults {
 
-        Wires WHOLE = new Wires() {};
+        NetworkFaults WHOLE = new NetworkFaults() {};
 
-        /// The port is bound, and the group runs.
+        /// Is called when the port is bound and the group runs.
         default void opening() {}
 
         default void asked(Socket over, MemberId by, WireFormat.Kind kind)
@@ -95,32 +97,32 @@ final class RaftPort implements RaftServerRpc {
     private final RaftServer server;
     private final PeerRequests requests;
     private final RpcType type;
-    private final Wires wires;
+    private final NetworkFaults wires;
     private final PeerEncryption encryption;
     private final ServerSocket port = new ServerSocket();
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
 
-    /// Who has asked something over a connection.
+    /// The member behind each connection that has sent a request.
     private final Map<Socket, MemberId> callers = new ConcurrentHashMap<>();
 
-    private final ConnectionLimit strangers = new ConnectionLimit(STRANGERS_MAX, this::end);
+    private final ConnectionLimit unidentified = new ConnectionLimit(UNIDENTIFIED_MAX, this::end);
     private final ConnectionLimit silent = new ConnectionLimit(SILENT_MAX, this::end);
     private final ConnectionLimit sending = new ConnectionLimit(SENDING_MAX, this::end);
 
-    /// Held while a large request is parsed: of many small entries it becomes thirty times as
-    /// large.
+    /// Serializes the parsing of large requests, since one with many small entries grows thirtyfold
+    /// in memory.
     private final ReentrantLock parsing = new ReentrantLock();
 
     private final ThrottledWarnings complaints = new ThrottledWarnings();
 
-    /// What is asked and not answered: the kind, and by whom.
+    /// The unanswered requests, each as its kind and its sender.
     private final Set<String> underWay = ConcurrentHashMap.newKeySet();
 
     private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
 
-    /// Takes the port.
+    /// Binds the port.
     ///
-    /// @param requests where what the others ask goes
+    /// @param requests handles the incoming requests
     RaftPort(RaftServer server, PeerRequests requests, RpcType type, MainstayRpc.Port at)
             throws IOException {
         this.server = server;
@@ -144,7 +146,7 @@ final class RaftPort implements RaftServerRpc {
                 take(port.accept());
             } catch (IOException | RuntimeException | Error e) {
                 if (!port.isClosed()) {
-                    // Such as too many open files, or threads: that may last.
+                    // The cause, such as too many open files or threads, may persist, so pause.
                     LOG.warn("a connection could not be accepted: {}", e.toString());
                     LockSupport.parkNanos(RETRY_NANOS);
                 }
@@ -154,7 +156,7 @@ final class RaftPort implements RaftServerRpc {
 
     private void take(Socket connection) throws IOException {
         connections.add(connection);
-        strangers.enter(connection);
+        unidentified.enter(connection);
         boolean isServed = false;
         try {
             if (!port.isClosed()) {
@@ -183,13 +185,13 @@ final class RaftPort implements RaftServerRpc {
     }
 
     private void end(Socket connection) {
-        strangers.leave(connection);
+        unidentified.leave(connection);
         silent.leave(connection);
         sending.leave(connection);
         connections.remove(connection);
         var caller = callers.remove(connection);
         if (caller != null && !callers.containsValue(caller) && !port.isClosed()) {
-            requests.hungUp(caller);
+            requests.disconnected(caller);
         }
         try {
             connection.close();
@@ -209,33 +211,34 @@ final class RaftPort implements RaftServerRpc {
 
     private void converse(Socket connection) throws IOException, InterruptedException {
         connection.setTcpNoDelay(true);
-        // Whoever calls again has left this one, maybe without a word.
+        // A peer that reconnects may have abandoned this connection without closing it.
         connection.setKeepAlive(true);
         connection.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, SILENT_SECONDS_MAX);
         connection.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, SILENT_SECONDS_MAX);
         connection.setSoTimeout(GREETING_MILLIS_MAX);
-        var line = encryption.toCaller(connection);
+        var line = encryption.secureIncoming(connection);
         var in = new DataInputStream(new BufferedInputStream(line.in(), BUFFER_BYTES));
         var caller = new Caller(connection, line.out());
-        var kind = WireFormat.greeted(in, server.getId());
-        strangers.leave(connection);
+        var kind = WireFormat.readGreeting(in, server.getId());
+        unidentified.leave(connection);
         connection.setSoTimeout(0);
         silent.enter(connection);
         while (true) {
             int length = WireFormat.length(in);
             silent.leave(connection);
             sending.enter(connection);
-            var request = parsed(kind, received(in, length, caller.out), connection);
+            var request = parse(kind, readRequest(in, length, caller.out), connection);
             sending.leave(connection);
             answer(kind, request, caller);
         }
     }
 
-    /// A line may be slow: whoever sends has handed all of it to its own system long before the
-    /// last byte is here, and must not take the silence for a dead connection.
-    private static byte[] received(DataInputStream in, int length, OutputStream to)
+    /// Reads a request, sending keepalives meanwhile. On a slow network the sender finishes its
+    /// write long before the last byte arrives, and must not take the silence for a dead
+    /// connection.
+    private static byte[] readRequest(DataInputStream in, int length, OutputStream to)
             throws IOException {
-        // Grows with what has come: anybody can say that it will be much.
+        // Grow the buffer only as data arrives, since anybody can claim a large length.
         var request = new byte[Math.min(length, BUFFER_BYTES)];
         long told = System.nanoTime();
         int size = 0;
@@ -254,10 +257,10 @@ final class RaftPort implements RaftServerRpc {
         return request;
     }
 
-    /// @param out takes what is to be sent over `socket`
+    /// @param out the output stream of `socket`
     private record Caller(Socket socket, OutputStream out) {}
 
-    private MessageLite parsed(WireFormat.Kind kind, byte[] request, Socket from)
+    private MessageLite parse(WireFormat.Kind kind, byte[] request, Socket from)
             throws IOException, InterruptedException {
         if (request.length <= SMALL_BYTES) {
             return kind.request(request);
@@ -278,7 +281,7 @@ final class RaftPort implements RaftServerRpc {
             throws IOException, InterruptedException {
         var from = MemberId.parse(header(request).getRequestorId().toStringUtf8());
         callers.put(to.socket, from);
-        requests.called(from);
+        requests.connected(from);
         wires.asked(to.socket, from, kind);
         var answer = answer(kind + " " + from, request, to.out);
         wires.answering(to.socket, from);
@@ -288,16 +291,16 @@ final class RaftPort implements RaftServerRpc {
 
     private byte[] answer(String asked, MessageLite request, OutputStream to)
             throws IOException, InterruptedException {
-        // Votes wait for a disk. A candidate that gave one up asks for the next one at once, and
-        // would lose a whole election by being refused.
+        // Votes wait for the disk. A candidate that timed out sends its next request at once, and a
+        // refusal would cost it a whole election.
         if (request instanceof RequestVoteRequestProto) {
             ApplyLag.await(() -> !underWay.contains(asked), VOTE_NANOS_MAX);
         }
         if (!underWay.add(asked)) {
-            // Whoever gave up and asks again would fill this member's memory.
+            // Otherwise a peer that times out and retries could fill this member's memory.
             return WireFormat.refusal("the last request of that kind is not answered yet");
         }
-        var given = given(request).whenComplete((_, _) -> underWay.remove(asked));
+        var given = dispatch(request).whenComplete((_, _) -> underWay.remove(asked));
         try {
             return WireFormat.answer(await(given, to));
         } catch (ExecutionException e) {
@@ -305,7 +308,8 @@ final class RaftPort implements RaftServerRpc {
         }
     }
 
-    /// A disk may be slow, and whoever asked must not take that for a dead connection.
+    /// Waits for a response, sending keepalives so that the peer does not take a slow disk for a
+    /// dead connection.
     private static MessageLite await(
             CompletableFuture<? extends MessageLite> answer, OutputStream to)
             throws IOException, InterruptedException, ExecutionException {
@@ -328,12 +332,12 @@ final class RaftPort implements RaftServerRpc {
         };
     }
 
-    private CompletableFuture<? extends MessageLite> given(MessageLite request) {
+    private CompletableFuture<? extends MessageLite> dispatch(MessageLite request) {
         try {
             return switch (request) {
                 case AppendEntriesRequestProto entries -> requests.append(entries);
                 case RequestVoteRequestProto vote -> done(requests.vote(vote));
-                // It may take long, when the state is replaced.
+                // This may take long while the state is being replaced.
                 case InstallSnapshotRequestProto install ->
                         UninterruptibleTask.start(() -> requests.install(install));
                 case StartLeaderElectionRequestProto election -> {
@@ -352,8 +356,8 @@ final class RaftPort implements RaftServerRpc {
         return CompletableFuture.completedFuture(answer);
     }
 
-    /// Where a member is now, by the configuration in force, or by what was heard of one that is
-    /// not in it.
+    /// Returns the recipient's address from the current configuration, or its last known address if
+    /// it is not in the configuration.
     private String address(RaftRpcRequestProto from) {
         var to = RaftPeerId.valueOf(from.getReplyId());
         try {
@@ -380,7 +384,7 @@ final class RaftPort implements RaftServerRpc {
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         if (request.getPreVote()) {
-            requests.standsUnasked();
+            requests.preVoting();
             letOthersGoFirst(request.getServerRequest());
         } else {
             requests.campaigning();
@@ -394,14 +398,14 @@ final class RaftPort implements RaftServerRpc {
         return answer;
     }
 
-    /// A leader serves nobody before it has applied what is committed, and a member that has just
-    /// been started again works on that for seconds. So it lets the others ask for votes first, and
-    /// asks no more once one of them has: Ratis does not vote before this returns.
+    /// Delays the pre-vote of a member with an apply backlog, and cancels it if another candidate
+    /// asks first. A leader serves nobody until it has applied all committed entries, which takes a
+    /// restarted member seconds. Ratis does not vote for itself before this returns.
     private void letOthersGoFirst(RaftRpcRequestProto from) throws IOException {
         var division = server.getDivision(ProtoUtils.toRaftGroupId(from.getRaftGroupId()));
         var info = division.getInfo();
-        // Ratis waits for votes for its shortest timeout, or longer. It is less before the first
-        // leader, but so long nothing is known to be committed.
+        // Ratis waits for votes for at least its minimum timeout. The first election has a shorter
+        // one, but nothing is known to be committed then.
         var patience = RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties()).multiply(0.8);
         ApplyLag.await(
                 () -> !info.isCandidate() || ApplyLag.isNone(division),
@@ -433,7 +437,7 @@ final class RaftPort implements RaftServerRpc {
         peers.forEach(peer -> addresses.put(peer.getId(), peer.getAddress()));
     }
 
-    /// Connections are made anew by whoever uses them.
+    /// Does nothing, because each connection reconnects by itself.
     @Override
     public void handleException(RaftPeerId member, Exception e, boolean reconnect) {}
 

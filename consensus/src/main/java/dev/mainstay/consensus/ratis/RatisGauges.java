@@ -15,10 +15,10 @@ import org.apache.ratis.thirdparty.com.codahale.metrics.Gauge;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Metric;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
 
-/// Reads Ratis' own numbers out of its registries. Any thread; walks a few hundred values.
+/// Reads Ratis' metrics from its registries, a few hundred values. Thread-safe.
 ///
-/// Names are `ratis.<component>.<metric>`; a timer gives `.count`, and `.mean`, `.p99`, `.max` in
-/// seconds.
+/// Names are `ratis.<component>.<metric>`. A timer yields `.count`, and `.mean`, `.p99` and `.max`
+/// in seconds.
 final class RatisGauges {
 
     private static final double NANOS_PER_SECOND = 1e9;
@@ -28,8 +28,8 @@ final class RatisGauges {
 
     private RatisGauges() {}
 
-    /// Adds the numbers of one member: Ratis keeps those of a whole process together, with the
-    /// member's name in the registry's.
+    /// Adds the metrics of one member. Ratis keeps all registries of a process together, each named
+    /// after its member.
     static void collect(String member, Map<String, Double> into) {
         var registries = MetricRegistries.global();
         for (var name : registries.getMetricRegistryInfos()) {
@@ -39,8 +39,8 @@ final class RatisGauges {
         }
     }
 
-    /// Adds the server's numbers. Ratis takes their registry out of the global list when a leader
-    /// steps down, but goes on writing to it.
+    /// Adds the server's metrics. Ratis unregisters their registry when a leader steps down, but
+    /// keeps updating it.
     static void collect(RaftServer.Division division, Map<String, Double> into) {
         if (division.getRaftServerMetrics() instanceof RatisMetrics metrics) {
             collect(metrics.getRegistry(), into);
@@ -58,7 +58,7 @@ final class RatisGauges {
         }
     }
 
-    /// Drops the numbers of removed members, which Ratis keeps until the process ends.
+    /// Drops the metrics of removed members, which Ratis keeps until the process exits.
     static void retainMembers(Membership membership, Map<String, Double> gauges) {
         gauges.keySet().removeIf(name -> isOfRemovedMember(name, membership));
     }
@@ -73,7 +73,7 @@ final class RatisGauges {
                 .noneMatch(member -> member.id().number() == number);
     }
 
-    /// Ratis puts the component and the member's name before each metric.
+    /// Strips the component and member name that Ratis puts before each metric.
     private static String own(String metric, String member) {
         int at = metric.indexOf(member + ".");
         return at < 0 ? metric : metric.substring(at + member.length() + 1);

@@ -38,10 +38,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One member of one group, on Apache Ratis. Any thread.
+/// The [ReplicatedLog] on Apache Ratis. It creates and connects all components of this package.
+/// Thread-safe.
 ///
-/// Ratis' server may be closed and built anew during the life of this object (see
-/// [CheckpointInstaller]); `current` is the one that counts.
+/// [CheckpointInstaller] may close and rebuild Ratis' server during the lifetime of this object;
+/// `current` is the running server.
 public final class RatisLog implements ReplicatedLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisLog.class);
@@ -59,15 +60,15 @@ public final class RatisLog implements ReplicatedLog {
     private final CheckpointInstaller installs;
     private final HealthMonitor health;
     private final GroupChanges changes;
-    private final HealthActions remedies;
-    private final InterimLeader stopgap;
+    private final HealthActions healthActions;
+    private final InterimLeader interimLeader;
     private final ElectionTimer elections;
     private final IsolationDetector isolation;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().name("log-timer").daemon().factory());
 
-    /// Waits of any length; threads come and go.
+    /// Runs tasks that may block for any length of time.
     private final ExecutorService workers =
             Executors.newCachedThreadPool(
                     Thread.ofPlatform().name("log-worker-", 0).daemon().factory());
@@ -75,7 +76,7 @@ public final class RatisLog implements ReplicatedLog {
     private final AtomicBoolean hasFailed = new AtomicBoolean();
 
     /// Held while Ratis' server is started or closed.
-    private final Object lifeLock = new Object();
+    private final Object serverLock = new Object();
 
     /// Null before the first start and during a rebuild. Written under `lifeLock`, read by all.
     private volatile @Nullable RatisServer current;
@@ -83,7 +84,7 @@ public final class RatisLog implements ReplicatedLog {
     /// Written under `lifeLock`; read by proposers.
     private volatile boolean isClosing;
 
-    /// See [#beforeTransfer]. Volatile: set once the node is there.
+    /// See [#beforeTransfer]. Set once, after the node has started.
     private volatile Supplier<Runnable> preparation = GroupChanges.AT_ONCE;
 
     private RatisLog(RatisServer.Plan plan, LogListener listener, Peers peers) {
@@ -112,17 +113,18 @@ public final class RatisLog implements ReplicatedLog {
         this.elections = new ElectionTimer(() -> current, timer, workers, timeout);
         this.isolation =
                 new IsolationDetector(events::silentMillis, peers::term, timeout, System::nanoTime);
-        this.stopgap = new InterimLeader(events, peers::fitness, timeout);
-        this.remedies = new HealthActions(plan, host, changes, checkpoints, workers);
+        this.interimLeader = new InterimLeader(events, peers::fitness, timeout);
+        this.healthActions = new HealthActions(plan, host, changes, checkpoints, workers);
         this.health =
-                new HealthMonitor(() -> current, plan.seams().disk(), plan.settings(), remedies);
+                new HealthMonitor(
+                        () -> current, plan.testHooks().disk(), plan.settings(), healthActions);
     }
 
-    /// Starts this member. On return it takes part in its group, or, if it joins one, waits to be
-    /// added.
+    /// Starts this member. On return it takes part in its group, or waits to be added if it is
+    /// joining.
     ///
-    /// @param identity from [Identity#claim] on the same directory; the caller has compared its
-    ///   disk id with the one in the state
+    /// @param identity from [Identity#claim] on the same directory; the caller has checked its disk
+    ///   id against the state
     public static RatisLog start(
             LogSettings settings,
             Identity identity,
@@ -130,7 +132,8 @@ public final class RatisLog implements ReplicatedLog {
             LogListener listener,
             Peers peers)
             throws CannotStartException {
-        // Ratis remembers it for the whole process: what failed before is no failure of this log.
+        // Ratis remembers an attempted exit process-wide, and an earlier log's failure must not
+        // count for this one.
         ExitUtils.clear();
         return start(
                 new RatisServer.Plan(settings, identity, machine, TestHooks.NONE), listener, peers);
@@ -149,7 +152,7 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     private void open() throws CannotStartException {
-        synchronized (lifeLock) {
+        synchronized (serverLock) {
             current = RatisServer.start(plan, events, events);
         }
         groupCommit.start();
@@ -198,13 +201,13 @@ public final class RatisLog implements ReplicatedLog {
         if (isClosing) {
             return Reason.SHUTTING_DOWN;
         }
-        if (stopgap.isOffering()) {
+        if (interimLeader.isOffering()) {
             return Reason.NOT_LEADER;
         }
         return health.hasRoomFor(footprint) ? null : Reason.DISK_FULL;
     }
 
-    // --- how it stands
+    // --- status
 
     @Override
     public long leadingTerm() {
@@ -220,29 +223,29 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
-    public MemberStatus standing() {
+    public MemberStatus status() {
         var server = current;
         if (server != null) {
-            var standing = server.standing(events.committed());
+            var status = server.status(events.committed());
             // Check again: if Ratis restarted meanwhile, this answer is out of date.
             if (current == server && !server.isClosing()) {
-                return standing;
+                return status;
             }
         }
         return stopped();
     }
 
     @Override
-    public void renew() {
+    public void replaceState() {
         var server = current;
         var leader = server == null ? null : server.leader();
         if (leader == null) {
             return;
         }
         if (leader.id().equals(self)) {
-            remedies.stepDown("its state is not that of the others");
+            healthActions.stepDown("its state is not that of the others");
         } else {
-            installs.renew(leader);
+            installs.replaceState(leader);
         }
     }
 
@@ -289,22 +292,22 @@ public final class RatisLog implements ReplicatedLog {
             return LogIndex.NONE;
         }
         if (member.equals(self)) {
-            return RaftNames.index(server.division().getRaftLog().getFlushIndex());
+            return RatisTypes.index(server.division().getRaftLog().getFlushIndex());
         }
         return events.matchIndex(member);
     }
 
     @Override
-    public @Nullable ReplicationThread feeder(MemberId member) {
+    public @Nullable ReplicationThread replicationThread(MemberId member) {
         var server = current;
         boolean isLeader = server != null && server.division().getInfo().isLeader();
-        return isLeader ? events.feeder(member) : null;
+        return isLeader ? events.replicationThread(member) : null;
     }
 
     // --- operations
 
-    /// @param preparation runs before this member hands leadership over, and may take a moment;
-    ///   what it answers runs after that, whether it worked or not
+    /// Sets a hook for leadership transfers. `preparation` runs before a transfer and may block
+    /// briefly. The task that it returns runs after the transfer, whether or not it succeeded.
     public void beforeTransfer(Supplier<Runnable> preparation) {
         this.preparation = preparation;
     }
@@ -345,7 +348,7 @@ public final class RatisLog implements ReplicatedLog {
         return health.isDiskFull();
     }
 
-    /// Ratis' numbers and our own, by name, for a scrape.
+    /// Returns Ratis' metrics and our own, by name.
     public Map<String, Double> gauges() {
         var gauges = new TreeMap<String, Double>();
         var proposed = groupCommit.counts();
@@ -372,7 +375,7 @@ public final class RatisLog implements ReplicatedLog {
         return gauges;
     }
 
-    // --- the end
+    // --- stopping
 
     void fail(String reason, @Nullable Throwable cause) {
         if (!isClosing && !events.isRemoved() && hasFailed.compareAndSet(false, true)) {
@@ -387,11 +390,11 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public void close() {
         isClosing = true;
-        groupCommit.shut();
+        groupCommit.stopAccepting();
         health.close();
         isolation.close();
         installs.close();
-        synchronized (lifeLock) {
+        synchronized (serverLock) {
             var server = current;
             if (server != null) {
                 server.close();
@@ -407,7 +410,7 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     private void rebuild(String why) {
-        synchronized (lifeLock) {
+        synchronized (serverLock) {
             var server = current;
             if (isClosing || server == null) {
                 return;
@@ -434,7 +437,7 @@ public final class RatisLog implements ReplicatedLog {
 
         @Override
         public @Nullable RatisServer awaitServer() {
-            synchronized (lifeLock) {
+            synchronized (serverLock) {
                 return current;
             }
         }
@@ -459,9 +462,9 @@ public final class RatisLog implements ReplicatedLog {
         private void passOnIfBehind() {
             var server = awaitServer();
             try {
-                // Whoever was chosen by the last leader, or by an operator, stays.
+                // A member chosen by the previous leader or by an operator keeps the leadership.
                 if (server != null && !events.offer().isSwitchoverTo(server.term())) {
-                    stopgap.lead(server);
+                    interimLeader.lead(server);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -11,16 +11,17 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The table of everything that is set differently from Ratis' defaults, or relied on. Why each
-/// value is what it is: DESIGN.md of this module.
+/// Lists every Ratis property that we change or rely on. This module's DESIGN.md explains the
+/// values.
 final class RatisProperties {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisProperties.class);
 
-    /// Of the entries in one request to a follower, if there is more than one.
+    /// The size limit of a request to a follower that has more than one entry.
     static final int APPEND_BYTES_MAX = 4 << 20;
 
-    /// Of one entry, also when it is read: never less than any release wrote.
+    /// The size limit of one entry. It also applies to reading, so it must never be lower than in
+    /// any release.
     static final int ENTRY_BYTES_MAX = 12 << 20;
 
     private final TreeMap<String, String> table = new TreeMap<>();
@@ -59,8 +60,8 @@ final class RatisProperties {
                 "raft.server.rpc.timeout.min",
                 shortestTimeout(settings.electionTimeout()).toMillis() + "ms");
         set("raft.server.rpc.timeout.max", max + "ms");
-        // Of a member that has just started: a group that was down as a whole need not wait, and a
-        // leader that is there refuses.
+        // A member that has just started campaigns early, so that a fully restarted group elects
+        // quickly. An existing leader refuses the pre-vote.
         set("raft.server.rpc.first-election.timeout.min", max / 10 + "ms");
         set("raft.server.rpc.first-election.timeout.max", max * 4 / 10 + "ms");
         set("raft.server.leaderelection.pre-vote", "true");
@@ -96,7 +97,8 @@ final class RatisProperties {
         table.put(key, value);
     }
 
-    /// Read back through Ratis' own eyes: a misspelt key would otherwise leave a default in force.
+    /// Reads the properties back through Ratis' accessors, because a misspelt key would silently
+    /// leave the default in force.
     private static void check(RaftProperties properties, LogSettings settings) {
         must(
                 RaftServerConfigKeys.Rpc.timeoutMax(properties).toLong(TimeUnit.MILLISECONDS)

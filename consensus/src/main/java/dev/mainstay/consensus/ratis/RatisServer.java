@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One life of Ratis' server in this process: built, started, asked, closed. Any thread.
+/// One instance of Ratis' server, from its start to its close. A process may create several in
+/// turn. Thread-safe.
 final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisServer.class);
@@ -45,15 +46,16 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     private static final long ROUND_NANOS = 400_000_000;
     private static final int ROUNDS = 5;
 
-    /// Everything that a life is made from; the same for each life of a process.
-    record Plan(LogSettings settings, Identity identity, StateMachine machine, TestHooks seams) {
+    /// The inputs for building a server, which are the same for every instance in a process.
+    record Plan(
+            LogSettings settings, Identity identity, StateMachine machine, TestHooks testHooks) {
 
         RaftGroupId groupId() {
             return RaftGroupId.valueOf(identity.groupUuid());
         }
 
         RaftPeerId peerId() {
-            return RaftNames.peerId(identity.member());
+            return RatisTypes.peerId(identity.member());
         }
     }
 
@@ -67,13 +69,14 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     private final RaftServer server;
     private final RaftServer.Division division;
 
-    /// A translation kept as long as Ratis' configuration object is the same; may be lost.
+    /// Caches the converted membership while Ratis' configuration is unchanged. Any thread writes
+    /// it; a lost update is harmless.
     private volatile @Nullable Seen seen;
 
-    /// Set before this side closes the server: what Ratis says about it afterwards is no news.
+    /// Set before we close the server, so that Ratis' shutdown events are not taken for a failure.
     private volatile boolean isClosing;
 
-    /// Where the log ended when this life began.
+    /// The last log index when this server started.
     private final long firstEnd;
 
     private final MetadataCopy vote;
@@ -90,16 +93,15 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         this.firstEnd = lastIndex();
     }
 
-    /// Whom Ratis hears of before it reads the log: the voters that were applied last, or the
-    /// founders, or nobody for a member that waits to be added.
+    /// Returns the peers that Ratis starts with before it reads the log: the last applied
+    /// configuration, or the founders, or nobody for a member that waits to be added.
     ///
-    /// They may be older than the newest ones in the log, and newer than the founders. Ratis falls
-    /// back to them whenever it takes configurations back, and it does so for a moment while a
-    /// checkpoint is on its way: an empty group would then tell the member that it was removed. A
-    /// group without the member itself is none to start with: it was being added when it stopped,
-    /// had applied older entries only, and waits again.
+    /// They may be older than the newest configuration in the log. Ratis falls back to them
+    /// whenever it truncates configurations, which it does briefly during a checkpoint fetch; an
+    /// empty group would then make the member think that it was removed. A configuration without
+    /// this member is not used: the member stopped while it was being added, and waits again.
     private static List<RaftPeer> lastApplied(Plan plan) {
-        var founders = plan.identity().founders().stream().map(RaftNames::peer).toList();
+        var founders = plan.identity().founders().stream().map(RatisTypes::peer).toList();
         var file = plan.identity().currentDirectory().resolve("raft-meta.conf");
         if (!Files.exists(file)) {
             return founders;
@@ -109,22 +111,23 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
             if (!entry.hasConfigurationEntry()) {
                 return founders;
             }
-            var members = RaftNames.membership(entry.getConfigurationEntry());
+            var members = RatisTypes.membership(entry.getConfigurationEntry());
             var self = plan.identity().member();
             return members.members().stream().anyMatch(member -> member.id().equals(self))
-                    ? RaftNames.peers(members)
+                    ? RatisTypes.peers(members)
                     : List.of();
         } catch (IOException | IllegalArgumentException e) {
-            // Ratis, too, goes on without.
+            // Ratis also continues without this file.
             LOG.warn("{} cannot be read", file, e);
             return founders;
         }
     }
 
-    /// Returns once the group takes part (or waits to be added).
+    /// Starts a server, and returns once the member takes part in the group or waits to be added.
     static RatisServer start(Plan plan, ApplyBridge.Events events, MainstayRpc.Hooks hooks)
             throws CannotStartException {
-        // A taken port would otherwise end the process with no word of ours (GrpcServicesImpl).
+        // Otherwise Ratis could exit the process without our error message, for example if the port
+        // is taken (GrpcServicesImpl).
         ExitUtils.disableSystemExit();
         RaftServer server = null;
         try {
@@ -139,7 +142,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
             server = build(plan, first, events, hooks);
             server.start();
             var division = server.getDivision(plan.groupId());
-            // It may have stopped while it was being promoted.
+            // The member may have stopped during its promotion.
             new ReplicaRole(division).follow();
             return new RatisServer(plan, server, division);
         } catch (IOException | RuntimeException | AssertionError e) {
@@ -161,7 +164,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
                 new MainstayRpc.Port(
                         new InetSocketAddress(settings.bindHost(), settings.bindPort()),
                         settings.encryption(),
-                        plan.seams().wires()),
+                        plan.testHooks().wires()),
                 MainstayRpc.Port.class);
         return RaftServer.newBuilder()
                 .setServerId(plan.peerId())
@@ -170,10 +173,9 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
                         RatisProperties.of(
                                 plan.settings(),
                                 plan.identity().raftDirectory(),
-                                plan.seams().properties()))
+                                plan.testHooks().properties()))
                 .setParameters(parameters)
-                // A first start that was cut short leaves empty directories, which are formatted
-                // by recovering them.
+                // An interrupted first start leaves empty directories, which RECOVER formats.
                 .setOption(
                         Files.exists(plan.identity().logDirectory())
                                 ? StartupOption.RECOVER
@@ -208,7 +210,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         return isClosing;
     }
 
-    /// Ratis closed the group, and nobody here asked for it.
+    /// Returns whether Ratis has closed the group on its own.
     boolean isDead() {
         var state = division.getInfo().getLifeCycleState();
         return !isClosing && (state.isClosingOrClosed() || state == LifeCycle.State.EXCEPTION);
@@ -222,7 +224,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         var configuration = division.getRaftConf();
         var known = seen;
         if (known == null || !known.configuration.equals(configuration)) {
-            known = new Seen(configuration, RaftNames.membership(configuration));
+            known = new Seen(configuration, RatisTypes.membership(configuration));
             seen = known;
         }
         return known.membership;
@@ -230,7 +232,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
 
     @Nullable MemberId leaderId() {
         var id = division.getInfo().getLeaderId();
-        return id == null ? null : RaftNames.memberId(id);
+        return id == null ? null : RatisTypes.memberId(id);
     }
 
     @Nullable Member leader() {
@@ -243,7 +245,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         return division.getInfo().isFollower() ? leaderSilentMillis() : NO_SILENCE;
     }
 
-    /// The same, also on a replica, which never campaigns.
+    /// Like [#silentMillis], but also works on a replica, which never campaigns.
     long leaderSilentMillis() {
         var info = division.getInfo();
         boolean isFollowing = info.isFollower() || info.isListener();
@@ -270,7 +272,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
 
     @Override
     public void campaign(long silentMillis) {
-        // Ratis' own lock, under which it looks again, too.
+        // Check again under Ratis' own lock, as Ratis does.
         synchronized (division) {
             if (silentMillis() < silentMillis) {
                 return;
@@ -287,14 +289,15 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         }
     }
 
-    /// Campaigns because the process of its leader has ended; each follower in its turn, so that
-    /// the first one is elected meanwhile. Again if the others had not heard of it yet.
+    /// Campaigns after the leader's process has exited. Followers start at staggered times, so that
+    /// the first is elected before the next begins. Retries in case the others had not noticed yet.
     void campaignAfter(MemberId dead) {
         LOG.info("the process of {} has ended, which led", dead);
         LockSupport.parkNanos((long) (turn() * TURN_NANOS));
         for (int round = 0; round < ROUNDS && !isClosing && isLeaderless(dead); round++) {
             synchronized (division) {
-                // Whoever has voted follows nobody for a moment, until the other one leads.
+                // A member that has just voted briefly has no leader, and must not campaign in the
+                // first round.
                 boolean isDue = round > 0 ? isLeaderless(dead) : dead.equals(leaderId());
                 if (division.getInfo().isFollower() && isDue) {
                     becomeCandidate();
@@ -309,7 +312,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         return leader == null || leader.equals(dead);
     }
 
-    /// Ratis has a method for this, in a class that it does not show.
+    /// Finds Ratis' method for starting an election, which is in a non-public class.
     private static Method candidacy(RaftServer.Division division) {
         try {
             var method = division.getClass().getDeclaredMethod("changeToCandidate", boolean.class);
@@ -324,7 +327,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         return ((ApplyBridge) division.getStateMachine()).termBefore(term);
     }
 
-    /// The term is read before the role, and once more after it: so the role is of that term.
+    /// Reads the term before and after the role, so that the role belongs to that term.
     long leadingTerm() {
         var info = division.getInfo();
         while (true) {
@@ -338,12 +341,12 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         }
     }
 
-    /// @param told what leaders said is committed
-    MemberStatus standing(long told) {
+    /// @param told the highest commit index that a leader has reported
+    MemberStatus status(long told) {
         var info = division.getInfo();
         var log = division.getRaftLog();
-        // The term is read before the life: an answer given while running is not that of a past
-        // life, and never the 0 of a member that has not loaded its vote yet.
+        // Read the term before the life cycle state. A status that says "running" then has neither
+        // a closed server's term, nor the 0 of a member that has not loaded its vote yet.
         long term = info.getCurrentTerm();
         return new MemberStatus(
                 self,
@@ -351,10 +354,10 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
                 term,
                 info.isLeader() && info.isLeaderReady(),
                 leaderId(),
-                RaftNames.index(Math.max(told, log.getLastCommittedIndex())),
-                RaftNames.index(info.getLastAppliedIndex()),
-                RaftNames.index(lastIndex()),
-                RaftNames.index(log.getFlushIndex()));
+                RatisTypes.index(Math.max(told, log.getLastCommittedIndex())),
+                RatisTypes.index(info.getLastAppliedIndex()),
+                RatisTypes.index(lastIndex()),
+                RatisTypes.index(log.getFlushIndex()));
     }
 
     /// Whether all that was in the log at the start has been applied.
@@ -362,8 +365,8 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         return division.getInfo().getLastAppliedIndex() >= firstEnd;
     }
 
-    /// The end of the own log; of a log that has just been closed, what is on disk of it. Ratis
-    /// throws then, and it may be closed at any moment, by a rebuild as by Ratis itself.
+    /// Returns the last index of the local log, or its flush index if the log is closed. Ratis
+    /// throws for a closed log, and a rebuild or Ratis itself may close it at any time.
     long lastIndex() {
         var log = division.getRaftLog();
         try {
@@ -374,8 +377,8 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         }
     }
 
-    /// A candidate that has not written the vote for itself: it stays one, and nobody hears of it,
-    /// if it could not.
+    /// Returns whether this member is a candidate whose own vote is not on disk. If that write
+    /// failed, Ratis leaves it a candidate and reports nothing.
     boolean isVoteUnwritten() throws IOException {
         return role() == Role.CANDIDATE && vote.number() < term();
     }
@@ -395,19 +398,19 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         };
     }
 
-    /// The present voters, in Ratis' words.
+    /// Returns the current voters as Ratis peers.
     List<RaftPeer> voters() {
         return List.copyOf(division.getRaftConf().getCurrentPeers());
     }
 
-    /// The present replicas, likewise.
+    /// Returns the current replicas as Ratis peers.
     List<RaftPeer> replicas() {
         return List.copyOf(division.getRaftConf().getCurrentPeers(RaftPeerRole.LISTENER));
     }
 
     CompletableFuture<RaftClientReply> submit(RaftClientRequest request) throws IOException {
-        // The server hands it to a thread of a pool and waits for that thread; the division, which
-        // is what then carries it out, does so on ours.
+        // The server would hand the request to a pool thread and wait for it. The division executes
+        // it on this thread.
         return division() instanceof RaftClientAsynchronousProtocol direct
                 ? direct.submitClientRequestAsync(request)
                 : server.submitClientRequestAsync(request);

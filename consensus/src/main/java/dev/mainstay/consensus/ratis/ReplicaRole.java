@@ -8,35 +8,33 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the part that Ratis lets a member play in step with the newest configuration in its log,
-/// where that makes it a replica, or a voter that was one. Any thread.
+/// Keeps the Ratis role of a replica, or of a promoted replica, in step with the newest
+/// configuration in its log. Thread-safe.
 ///
-/// Ratis leaves this half done:
+/// Raft's rule is that a member acts on its newest configuration, committed or not. Ratis'
+/// listeners fall short of that:
 ///
-/// - A replica that has joined goes on as a member that is starting, until its process ends. Had it
-///   been promoted meanwhile, it would never vote.
-/// - One that is promoted votes only from the last entry of the change on. As soon as the others
-///   have the first, they need its vote: if the leader died in between, there would never be
-///   another one.
-/// - A leader waits for a replica that it has added itself with every later change, and gives it up
-///   when one of these fails.
-///
-/// Raft's rule is simpler: a member acts by the newest configuration that it has, committed or not.
+/// - A replica that has joined stays in the state STARTING until its process exits. If it is
+///   promoted meanwhile, it never votes.
+/// - A promoted replica votes only from the last entry of the change on, but the others need its
+///   vote from the first entry on. If the leader died in between, no leader could ever be elected.
+/// - A leader that has added a replica waits for it in every later change, and drops it when one of
+///   those changes fails.
 final class ReplicaRole {
 
     private static final String REASON = "the configuration";
 
     private final RaftServer.Division division;
 
-    /// The configuration that this member's part was compared with last; may be compared again.
+    /// The configuration that the role was last checked against. Checking it twice is harmless.
     private volatile @Nullable RaftConfiguration seen;
 
     ReplicaRole(RaftServer.Division division) {
         this.division = division;
     }
 
-    /// To be called when the log may have changed. Costs nothing while the configuration is the
-    /// same, and changes nothing where there are no replicas.
+    /// Updates the role after the log may have changed. This is cheap while the configuration is
+    /// the same, and does nothing in a group without replicas.
     void follow() {
         var configuration = division.getRaftConf();
         // The same object: most calls end here.
@@ -46,7 +44,7 @@ final class ReplicaRole {
         // Ratis' own lock, under which it changes configuration and role.
         synchronized (division) {
             var newest = division.getRaftConf();
-            play(newest);
+            applyRole(newest);
             seen = newest;
         }
     }
@@ -56,7 +54,7 @@ final class ReplicaRole {
         return one == other;
     }
 
-    private void play(RaftConfiguration newest) {
+    private void applyRole(RaftConfiguration newest) {
         var self = division.getId();
         var part = division.getInfo().getCurrentRole();
         boolean isReplica = newest.getPeer(self, RaftPeerRole.LISTENER) != null;
@@ -67,7 +65,7 @@ final class ReplicaRole {
                 || !(isReplica || (part == RaftPeerRole.LISTENER && isVoter))) {
             return;
         }
-        // One that is being promoted is a voter now, and was a replica before.
+        // A replica under promotion is in both halves of the change, and counts as a voter.
         var due = isVoter ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER;
         var life = division.getInfo().getLifeCycleState();
         if (life == LifeCycle.State.STARTING) {
@@ -81,7 +79,7 @@ final class ReplicaRole {
         }
     }
 
-    /// A leader need not wait for this replica any more before it changes the members.
+    /// Marks a replica as caught up, so that the leader does not wait for it in later changes.
     static void hasJoined(FollowerInfo replica) {
         call(replica, method(replica, "catchUp"));
     }
@@ -94,7 +92,7 @@ final class ReplicaRole {
         }
     }
 
-    /// Ratis has them in classes that it does not show.
+    /// Finds a method of one of Ratis' non-public classes.
     private static Method method(Object of, String name, Class<?>... parameters) {
         try {
             var method = of.getClass().getDeclaredMethod(name, parameters);

@@ -12,8 +12,8 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 
-/// The bytes of one segment file of Ratis' log: "RaftLog1", then per entry its length (a varint),
-/// the entry, and a CRC32C over both; zeros up to the end of the file. Confined to one thread.
+/// Parses one segment file of Ratis' log. The file has "RaftLog1", then for each entry a varint
+/// length, the entry and a CRC32C over both, then zeros up to its end. Confined to one thread.
 final class Segment {
 
     static final int HEADER_BYTES = 8;
@@ -23,7 +23,7 @@ final class Segment {
     /// Tags, term, index and the length of the body.
     private static final int HEADER_OF_ENTRY_BYTES_MAX = 32;
 
-    /// What a disk writes whole or not at all.
+    /// The unit that a disk writes atomically.
     static final int SECTOR = 512;
 
     private static final int ENTRY_BYTES_MAX = 64 << 20;
@@ -85,8 +85,8 @@ final class Segment {
         return true;
     }
 
-    /// The position after the entry at `at`, or [#NOT_GOOD]. An entry that the file ends in is the
-    /// end of the log for Ratis, and so it is here.
+    /// Returns the offset after the entry at `at`, or [#NOT_GOOD]. Like Ratis, this treats an entry
+    /// cut off by the end of the file as the end of the log.
     int endOfEntry(int at) {
         long length = lengthAt(at);
         if (length < 0) {
@@ -103,9 +103,9 @@ final class Segment {
                 : NOT_GOOD;
     }
 
-    /// Whether the length at `at` is another one than its entry's own fields give. That happens to
-    /// bytes that change, and not to some that were never written: only fields are looked at that
-    /// lie in one sector with the length.
+    /// Returns whether the length at `at` contradicts the entry's own fields. That indicates
+    /// corruption and not a torn write, because only fields in the same sector as the length are
+    /// checked.
     boolean isLengthWrong(int at) {
         long length = lengthAt(at);
         if (length > 0 && lengthByFields(at, varintBytes(length)) == length) {
@@ -120,8 +120,8 @@ final class Segment {
         return false;
     }
 
-    /// The length of the entry whose fields begin so many bytes after `at`: its term and its index,
-    /// then one field to its end. 0 if that is not what stands there.
+    /// Computes an entry's length from its fields, which start `bytesOfLength` bytes after `at`:
+    /// term, index, then one body field. Returns 0 if the bytes are not such fields.
     private long lengthByFields(int at, int bytesOfLength) {
         int end = Math.min(bytes.limit(), (at / SECTOR + 1) * SECTOR);
         return lengthByFields(at, bytesOfLength, end);
@@ -149,7 +149,8 @@ final class Segment {
         }
     }
 
-    /// The bytes of the whole entries behind the bad one at `at`, except for the first of them.
+    /// Returns the total size of the intact entries after the bad one at `at`, not counting the
+    /// first `exceptFor` of them.
     long wholeBytesAfter(int at, int exceptFor) {
         long whole = 0;
         int found = 0;
@@ -167,7 +168,7 @@ final class Segment {
         return whole;
     }
 
-    /// Quickly told, as every byte may be the first of one.
+    /// A cheap test before the checksum, since an entry may start at any byte.
     private boolean looksLikeEntry(int at) {
         long length = lengthAt(at);
         int from = at + varintBytes(length);
@@ -177,8 +178,8 @@ final class Segment {
                 && lengthByFields(at, from - at, bytes.limit()) == length;
     }
 
-    /// Where the entry at `at` would end if its length is right; if that is not readable, the end
-    /// of what was written at all.
+    /// Returns where the entry at `at` ends according to its length. If the length is unreadable,
+    /// returns the end of the nonzero bytes.
     int claimedEndOfEntry(int at) {
         long length = lengthAt(at);
         if (length > 0) {
@@ -208,7 +209,7 @@ final class Segment {
         void visit(LogEntryProto entry) throws IOException;
     }
 
-    /// Shows all entries before the first one that is not whole.
+    /// Visits the entries up to the first damaged or incomplete one.
     void visit(Visitor visitor) throws IOException {
         int at = HEADER_BYTES;
         while (isWholeEntry(at)) {
@@ -217,7 +218,7 @@ final class Segment {
         }
     }
 
-    /// The last entry before the first one that is not whole.
+    /// Returns the last entry before the first damaged or incomplete one.
     Optional<LogEntryProto> last() throws IOException {
         int last = NOT_GOOD;
         int at = HEADER_BYTES;
@@ -228,7 +229,7 @@ final class Segment {
         return last == NOT_GOOD ? Optional.empty() : Optional.of(entry(last));
     }
 
-    /// Where the last of them ends.
+    /// Returns the offset at which the intact entries end.
     int endOfWholeEntries() {
         int at = HEADER_BYTES;
         while (isWholeEntry(at)) {
@@ -250,7 +251,7 @@ final class Segment {
         return LogEntryProto.parseFrom(bytes.slice(at + varintBytes(length), (int) length));
     }
 
-    /// -1 when no length of an entry stands at `at`.
+    /// Returns the entry length at `at`, or -1 if there is no valid one.
     private long lengthAt(int at) {
         long value = 0;
         for (int i = 0; i < 5 && at + i < bytes.limit(); i++) {

@@ -8,8 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// A file of Ratis' log, by its name: the index that it starts with, and the last one once it is
-/// closed.
+/// A segment file of Ratis' log. Its name gives its first index and, once the segment is closed,
+/// its last.
 record SegmentFile(long start, long end, Path file) {
 
     private static final long OPEN = -1;
@@ -20,7 +20,7 @@ record SegmentFile(long start, long end, Path file) {
         return end == OPEN;
     }
 
-    /// Those of a log, the oldest first.
+    /// Lists the segments in a directory, oldest first.
     static List<SegmentFile> in(Path current) throws IOException {
         var found = new ArrayList<SegmentFile>();
         try (var files = Files.newDirectoryStream(current)) {

@@ -2,20 +2,22 @@ package dev.mainstay.consensus.ratis;
 
 import java.time.Duration;
 
-/// Notices work that stands still without an error: entries wait for their fsync, or to be applied,
-/// and none gets done. One thread.
+/// Detects work that stalls without an error, such as entries that wait for their fsync or for
+/// apply. For one thread.
 final class StallDetector {
 
-    /// What to do about it.
+    /// The recommended reaction.
     enum Advice {
         NONE,
-        /// Another member may be better. Ever more seldom during one stall: it may be no better.
+        /// Let another member lead. During one stall this is advised at doubling intervals, since
+        /// the other member may be no better.
         STEP_DOWN,
-        /// This member cannot go on.
+        /// Stop this member.
         FAIL
     }
 
-    /// Between two looks, which come several times a second.
+    /// A longer gap between two checks means that the process was paused. Checks normally run
+    /// several times a second.
     private static final long LATE_NANOS = 2_000_000_000;
 
     private final long stepDownNanos;
@@ -23,10 +25,10 @@ final class StallDetector {
 
     private long doneBefore = Long.MIN_VALUE;
     private long sinceNanos;
-    private long lookedNanos;
+    private long checkedNanos;
     private long stalledNanos;
 
-    /// The next advice comes when it has stood still for so long.
+    /// The stall duration at which the next step-down is advised.
     private long adviceNanos;
 
     StallDetector(Duration stepDownAfter, Duration failAfter) {
@@ -35,18 +37,20 @@ final class StallDetector {
         this.failNanos = failAfter.toNanos();
     }
 
-    /// For how long nothing got done, as of the last look.
+    /// Returns the duration of the stall as of the last check.
     long stalledNanos() {
         return stalledNanos;
     }
 
-    /// @param last highest index that is to be worked on
-    /// @param done highest index that the work is done for
-    Advice look(long nowNanos, long last, long done) {
-        long gap = nowNanos - lookedNanos;
-        lookedNanos = nowNanos;
+    /// Records the progress, and returns what to do.
+    ///
+    /// @param last the highest index that needs work
+    /// @param done the highest index whose work is done
+    Advice check(long nowNanos, long last, long done) {
+        long gap = nowNanos - checkedNanos;
+        checkedNanos = nowNanos;
         if (gap > LATE_NANOS) {
-            // The process stood still, or the whole machine: that says nothing of the work.
+            // The process or the machine was paused, which does not count as a stall.
             sinceNanos += gap;
         }
         if (done >= last || done != doneBefore) {

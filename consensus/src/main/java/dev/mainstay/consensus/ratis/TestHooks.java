@@ -8,13 +8,13 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Where tests reach in: everything between a member and its machine.
+/// The points at which tests inject faults into a member's network and disk.
 ///
 /// @param properties overrides of Ratis' settings
-/// @param wires what may happen to messages that come in
-record TestHooks(Map<String, String> properties, RaftPort.Wires wires, Disk disk) {
+/// @param wires intercepts incoming messages
+record TestHooks(Map<String, String> properties, RaftPort.NetworkFaults wires, Disk disk) {
 
-    /// The disk, as far as it is not Ratis that talks to it.
+    /// The disk operations that we perform outside Ratis.
     interface Disk {
 
         void syncDirectory(Path directory) throws IOException;
@@ -22,7 +22,8 @@ record TestHooks(Map<String, String> properties, RaftPort.Wires wires, Disk disk
         long freeBytes(Path directory) throws IOException;
     }
 
-    static final TestHooks NONE = new TestHooks(Map.of(), RaftPort.Wires.WHOLE, new RealDisk());
+    static final TestHooks NONE =
+            new TestHooks(Map.of(), RaftPort.NetworkFaults.WHOLE, new RealDisk());
 
     static long micros() {
         var now = Instant.now();

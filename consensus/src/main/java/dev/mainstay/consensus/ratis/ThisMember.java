@@ -9,15 +9,15 @@ import dev.mainstay.consensus.ReadIndexRounds;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What the read index needs to know of this member.
+/// Gives [ReadIndexRounds] the state of the current Ratis server.
 final class ThisMember implements ReadIndexRounds.LocalMember {
 
     private final MemberId self;
-    private final Supplier<@Nullable RatisServer> life;
+    private final Supplier<@Nullable RatisServer> current;
 
-    ThisMember(MemberId self, Supplier<@Nullable RatisServer> life) {
+    ThisMember(MemberId self, Supplier<@Nullable RatisServer> current) {
         this.self = self;
-        this.life = life;
+        this.current = current;
     }
 
     @Override
@@ -27,13 +27,13 @@ final class ThisMember implements ReadIndexRounds.LocalMember {
 
     @Override
     public long term() {
-        var server = life.get();
+        var server = current.get();
         return server == null ? Peers.NO_ANSWER : server.term();
     }
 
     @Override
     public boolean isReady() {
-        var server = life.get();
+        var server = current.get();
         return server != null
                 && server.isRunning()
                 && server.division().getInfo().isLeader()
@@ -42,21 +42,21 @@ final class ThisMember implements ReadIndexRounds.LocalMember {
 
     @Override
     public LogIndex committed() {
-        var server = life.get();
+        var server = current.get();
         return server == null
                 ? LogIndex.NONE
-                : RaftNames.index(server.division().getRaftLog().getLastCommittedIndex());
+                : RatisTypes.index(server.division().getRaftLog().getLastCommittedIndex());
     }
 
     @Override
     public Membership membership() {
-        var server = life.get();
+        var server = current.get();
         return server == null ? Membership.NONE : server.membership();
     }
 
     @Override
     public @Nullable Member leader() {
-        var server = life.get();
+        var server = current.get();
         return server == null ? null : server.leader();
     }
 }

@@ -12,21 +12,21 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks at the open segment of a log before Ratis does, on the starting thread.
+/// Repairs a torn write at the end of the log at startup, before Ratis opens it.
 ///
-/// Segments are filled with zeros ahead of the entries, so after a power loss a half-written entry
-/// is not a short file but one with a wrong checksum, and Ratis refuses to start. Such an entry was
-/// never acknowledged if one of its sectors was never written: then it is cut off, with what was
-/// written after it.
+/// Segments are preallocated with zeros. So after a power loss a half-written entry has a wrong
+/// checksum, and Ratis refuses to start. If one of the entry's sectors was never written, the entry
+/// was never acknowledged, and it is cut off together with everything after it.
 ///
-/// Whatever else is missing may have been acknowledged, and the member must not start: it would
-/// vote as if it had never had it. That is so if
+/// Any other missing data may have been acknowledged. The member must then not start, because it
+/// would vote as if it had never had those entries. That is the case if:
 ///
 /// - all sectors of a damaged entry were written,
-/// - behind it comes more than can have waited for a sync,
-/// - or the log is known to have been longer ([AdoptedIndex]).
+/// - more data follows the damage than can wait for one sync, or
+/// - the log is known to have been longer ([AdoptedIndex]).
 ///
-/// An entry that holds a sector of zeros by itself cannot be told from one that was not written.
+/// A damaged entry that legitimately contains a sector of zeros cannot be distinguished from a torn
+/// write.
 final class TornTail {
 
     private static final Logger LOG = LoggerFactory.getLogger(TornTail.class);
@@ -80,25 +80,25 @@ final class TornTail {
         keep(file.file(), segment, bad);
     }
 
-    /// What waits for a sync at one time: on a leader the entries under way, on a follower one
-    /// request, which is one entry or so many bytes; and both on one that has just become the
-    /// other.
+    /// Returns whether more intact data follows the damage than can wait for one sync. That is the
+    /// entries in flight on a leader, one request on a follower, and both just after a change of
+    /// role.
     private static boolean isFollowedBySynced(Segment segment, int bad) {
         int anySize = GroupCommit.WINDOW + 1;
         return segment.wholeBytesAfter(bad, anySize) > RatisProperties.APPEND_BYTES_MAX;
     }
 
-    /// @param at the byte from where on the log is lost
+    /// @param at the offset from which the log is lost
     private static CannotStartException damaged(Path file, long at) {
         return new CannotStartException(
                 "the log file %s is damaged at byte %d, where this member may have acknowledged what is lost: %s"
                         .formatted(file, at, CannotStartException.REPLACE));
     }
 
-    /// Makes the first `length` bytes durable, and cuts off the rest. Ratis takes all that it finds
-    /// for synced, but a process that was killed may only have written it. So it is written again:
-    /// after a sync that failed, the system has the bytes in memory, takes them for synced, and the
-    /// next sync would succeed without them.
+    /// Rewrites and syncs the first `length` bytes, and cuts off the rest. Ratis assumes that all
+    /// it finds is synced, but a killed process may only have written it. A plain sync is not
+    /// enough: after a failed sync the kernel marks the pages clean, and the next sync succeeds
+    /// without writing them.
     private static void keep(Path file, Segment segment, int length) throws IOException {
         try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(length);
@@ -107,7 +107,7 @@ final class TornTail {
         }
     }
 
-    /// The length when every entry is good.
+    /// Returns the offset of the first bad entry, or the segment's length if all are good.
     private static int firstBadEntry(Segment segment) {
         if (segment.isZero(0, segment.length())) {
             // The segment was created, and nothing of it was synced.

@@ -8,7 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Does on a thread of its own what may take long and cannot be interrupted.
+/// Runs slow, uninterruptible work on its own thread, so that the caller can stop waiting.
 final class UninterruptibleTask {
 
     private UninterruptibleTask() {}
@@ -18,7 +18,7 @@ final class UninterruptibleTask {
         try {
             Thread.ofPlatform().name("raft-own").daemon().start(() -> run(work, done));
         } catch (OutOfMemoryError e) {
-            // There are no more threads. That passes, and must not end whoever asked.
+            // No thread could be created. That is temporary and must not kill the caller.
             done.completeExceptionally(e);
         }
         return done;
@@ -32,7 +32,7 @@ final class UninterruptibleTask {
         }
     }
 
-    /// Waits for as long as it takes.
+    /// Waits without a time limit.
     static void join(CompletableFuture<?> work) throws IOException {
         try {
             work.get();
@@ -44,7 +44,7 @@ final class UninterruptibleTask {
         }
     }
 
-    /// @param otherwise says what it means that the work failed, or took longer than `millis`
+    /// @param otherwise the error message if the work fails or takes longer than `millis`
     static <T> T await(Callable<T> work, long millis, String otherwise) throws IOException {
         try {
             return start(work).get(millis, TimeUnit.MILLISECONDS);

@@ -16,22 +16,22 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 
-/// What travels between members on the Raft port, over TCP.
+/// The TCP protocol of the Raft port.
 ///
 /// A connection begins with a greeting: `RAFT`, the version (1), the kind of all its requests, and
-/// whom it is for, a length in 8 bits and a member's id: of a scanner no more than this is read.
-/// Then one request follows the other, each when the one before is answered. A request is its
-/// length in 32 bits and one of Ratis' messages; an answer has a byte before that: 0 for a message,
-/// 1 for a text that says why there is none, 2 for "still working", which has no bytes.
+/// the recipient's member id, preceded by an 8-bit length. Nothing more is read from a port
+/// scanner. Requests follow one at a time, each after the previous response. A request is a 32-bit
+/// length and one of Ratis' messages. A response has one more byte in front: 0 for a message, 1 for
+/// an error text, 2 for an empty "still working" keepalive.
 final class WireFormat {
 
-    /// What is said around entries.
+    /// The room for a request's fields other than its entries.
     private static final int AROUND_BYTES_MAX = 1 << 20;
 
-    /// The largest entry by itself.
+    /// The largest message, which holds one entry of the largest size.
     static final int BYTES_MAX = RatisProperties.ENTRY_BYTES_MAX + AROUND_BYTES_MAX;
 
-    /// A term, an index, and whose entry it is.
+    /// The smallest real entry: a term, an index and its origin.
     private static final int ENTRY_BYTES_MIN = 8;
 
     private static final int GREETING = 0x52414654;
@@ -63,7 +63,8 @@ final class WireFormat {
             };
         }
 
-        /// Entries that hold nothing take memory all the same.
+        /// Parses an append request, and refuses implausibly many entries, since even empty ones
+        /// take memory.
         private static AppendEntriesRequestProto entries(byte[] bytes) throws IOException {
             if (bytes.length > RatisProperties.APPEND_BYTES_MAX + AROUND_BYTES_MAX
                     && hasSeveralEntries(bytes)) {
@@ -77,7 +78,7 @@ final class WireFormat {
         }
     }
 
-    /// Looks before anything is made of them.
+    /// Counts entries without creating objects for them.
     private static boolean hasSeveralEntries(byte[] request) throws IOException {
         var in = CodedInputStream.newInstance(request);
         int entries = 0;
@@ -101,9 +102,9 @@ final class WireFormat {
                 .array();
     }
 
-    /// Reads a greeting that is for `self`. Another member may have had this address, and Ratis
-    /// would vote and confirm in its name.
-    static Kind greeted(DataInputStream in, RaftPeerId self) throws IOException {
+    /// Reads a greeting and checks that it is for `self`. Another member may have had this address
+    /// before, and Ratis would vote and acknowledge in its name.
+    static Kind readGreeting(DataInputStream in, RaftPeerId self) throws IOException {
         int word = in.readInt();
         int version = in.readUnsignedByte();
         int letter = in.readUnsignedByte();
@@ -143,7 +144,7 @@ final class WireFormat {
         return ByteBuffer.allocate(5).put((byte) WORKING).array();
     }
 
-    /// @param head with room for the length at its end
+    /// @param head the frame's header, with room for the length at its end
     private static byte[] frame(ByteBuffer head, MessageLite message) throws IOException {
         int size = message.getSerializedSize();
         int before = head.putInt(size).position();
@@ -155,7 +156,7 @@ final class WireFormat {
         return frame;
     }
 
-    /// How many bytes the next message has: a request, or what an answer says.
+    /// Reads and checks the length of the next request or response.
     static int length(DataInputStream in) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > BYTES_MAX) {
@@ -172,7 +173,7 @@ final class WireFormat {
         return bytes;
     }
 
-    /// The bytes of the answer, or null while it is being worked on.
+    /// Reads a response. Returns null for a "still working" keepalive.
     static byte @Nullable [] answer(DataInputStream in) throws IOException {
         int how = in.readUnsignedByte();
         var bytes = message(in, length(in));

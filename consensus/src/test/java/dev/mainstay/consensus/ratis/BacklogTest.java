@@ -30,10 +30,10 @@ class BacklogTest {
 
     @Test
     void whatCannotBeAppliedYet_isTakenLater() throws Exception {
-        assertThat(backlog.take(half(0))).isCompleted();
-        assertThat(backlog.take(half(1))).isCompleted();
+        assertThat(backlog.admit(half(0))).isCompleted();
+        assertThat(backlog.admit(half(1))).isCompleted();
 
-        var third = backlog.take(half(2));
+        var third = backlog.admit(half(2));
         assertThat(third).isNotDone();
         applied.set(0);
 
@@ -42,32 +42,32 @@ class BacklogTest {
 
     @Test
     void whatIsReplaced_takesNoRoom() {
-        assertThat(backlog.take(half(5))).isCompleted();
-        assertThat(backlog.take(half(6))).isCompleted();
+        assertThat(backlog.admit(half(5))).isCompleted();
+        assertThat(backlog.admit(half(6))).isCompleted();
 
-        assertThat(backlog.take(half(5))).isCompleted();
+        assertThat(backlog.admit(half(5))).isCompleted();
     }
 
     /// It may be what the others need to be committed.
     @Test
     void whatIsNotCommitted_letsNobodyWaitForEver() throws Exception {
-        assertThat(backlog.take(half(0))).isCompleted();
-        assertThat(backlog.take(half(1))).isCompleted();
+        assertThat(backlog.admit(half(0))).isCompleted();
+        assertThat(backlog.admit(half(1))).isCompleted();
 
-        Await.until("it is taken all the same", backlog.take(half(2))::isDone);
+        Await.until("it is taken all the same", backlog.admit(half(2))::isDone);
     }
 
     /// A state that takes nothing must not fill the memory.
     @Test
     void whatIsCommittedAndNotApplied_keepsTheRestOut() throws Exception {
-        assertThat(backlog.take(half(0))).isCompleted();
-        assertThat(backlog.take(half(1))).isCompleted();
+        assertThat(backlog.admit(half(0))).isCompleted();
+        assertThat(backlog.admit(half(1))).isCompleted();
         committed.set(1);
 
-        var third = backlog.take(half(2));
+        var third = backlog.admit(half(2));
 
         Await.until("it is refused", third::isCompletedExceptionally);
         applied.set(0);
-        assertThat(backlog.take(half(2))).isCompleted();
+        assertThat(backlog.admit(half(2))).isCompleted();
     }
 }

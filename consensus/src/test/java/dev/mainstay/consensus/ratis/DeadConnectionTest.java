@@ -20,7 +20,7 @@ class DeadConnectionTest {
             for (var node : group.nodes()) {
                 group.firewall().isolate(node.id(), group.ids());
             }
-            Await.until("leaderless", () -> !leader.log().standing().isLeader());
+            Await.until("leaderless", () -> !leader.log().status().isLeader());
             // Everybody has asked everybody for a vote.
             Thread.sleep(Duration.ofSeconds(2));
 
@@ -38,7 +38,7 @@ class DeadConnectionTest {
             group.firewall().silently();
             group.firewall().cut(leader.id(), deaf.id());
             leader.commit("x");
-            Await.until("it noticed", () -> deaf.log().standing().leader() == null);
+            Await.until("it noticed", () -> deaf.log().status().leader() == null);
 
             group.firewall().heal();
 

@@ -71,7 +71,7 @@ class ElectionTimerTest {
         var follower = new Scripted(0);
         follower.silentMillis = 100;
 
-        assertThat(timerOf(follower).look(ON_TIME)).isEqualTo(800);
+        assertThat(timerOf(follower).check(ON_TIME)).isEqualTo(800);
         assertThat(follower.campaigns).isZero();
     }
 
@@ -82,10 +82,10 @@ class ElectionTimerTest {
         first.silentMillis = 950;
         second.silentMillis = 950;
 
-        var _ = timerOf(first).look(ON_TIME);
+        var _ = timerOf(first).check(ON_TIME);
 
         assertThat(first.campaigns).isOne();
-        assertThat(timerOf(second).look(ON_TIME)).isEqualTo(50);
+        assertThat(timerOf(second).check(ON_TIME)).isEqualTo(50);
         assertThat(second.campaigns).isZero();
     }
 
@@ -95,10 +95,10 @@ class ElectionTimerTest {
         follower.silentMillis = 5_000;
         var timer = timerOf(follower);
 
-        assertThat(timer.look(4_000)).isEqualTo(50);
+        assertThat(timer.check(4_000)).isEqualTo(50);
         assertThat(follower.campaigns).isZero();
 
-        var _ = timer.look(ON_TIME);
+        var _ = timer.check(ON_TIME);
         assertThat(follower.campaigns).isOne();
     }
 
@@ -107,7 +107,7 @@ class ElectionTimerTest {
         var follower = new Scripted(0);
         follower.silentMillis = Follower.NO_SILENCE;
 
-        var _ = timerOf(follower).look(ON_TIME);
+        var _ = timerOf(follower).check(ON_TIME);
 
         assertThat(follower.campaigns).isZero();
     }
@@ -130,19 +130,19 @@ class ElectionTimerTest {
         try (var group = patientGroup()) {
             var leader = group.awaitLeader();
             leader.commit("before");
-            long term = leader.log().standing().term();
+            long term = leader.log().status().term();
             var follower = group.followersOf(leader).getFirst();
-            Await.until("following", () -> leader.id().equals(follower.log().standing().leader()));
+            Await.until("following", () -> leader.id().equals(follower.log().status().leader()));
 
             Objects.requireNonNull(follower.log().current()).campaign(0);
 
             Await.until(
                     "following again",
                     () ->
-                            follower.log().standing().role() == Role.FOLLOWER
-                                    && leader.id().equals(follower.log().standing().leader()));
+                            follower.log().status().role() == Role.FOLLOWER
+                                    && leader.id().equals(follower.log().status().leader()));
             leader.commit("after");
-            assertThat(leader.log().standing().term()).isEqualTo(term);
+            assertThat(leader.log().status().term()).isEqualTo(term);
         }
     }
 
@@ -152,7 +152,7 @@ class ElectionTimerTest {
             var leader = group.awaitLeader();
             for (var follower : group.followersOf(leader)) {
                 Await.until(
-                        "following", () -> leader.id().equals(follower.log().standing().leader()));
+                        "following", () -> leader.id().equals(follower.log().status().leader()));
             }
 
             assertThat(group.followersOf(leader))
@@ -169,7 +169,7 @@ class ElectionTimerTest {
             var other = group.followersOf(leader).getLast();
             for (var follower : group.followersOf(leader)) {
                 Await.until(
-                        "following", () -> leader.id().equals(follower.log().standing().leader()));
+                        "following", () -> leader.id().equals(follower.log().status().leader()));
             }
 
             // It cannot apply anything meanwhile.
@@ -183,10 +183,10 @@ class ElectionTimerTest {
                 Await.until("there too", () -> server(behind).silentMillis() > 6_100);
 
                 server(behind).campaign(0);
-                Await.until("a candidate", () -> behind.log().standing().role() == Role.CANDIDATE);
+                Await.until("a candidate", () -> behind.log().status().role() == Role.CANDIDATE);
                 server(other).campaign(0);
 
-                Await.until("a leader", () -> other.log().standing().role() == Role.LEADER);
+                Await.until("a leader", () -> other.log().status().role() == Role.LEADER);
             }
         }
     }
@@ -196,7 +196,7 @@ class ElectionTimerTest {
         try (var group = patientGroup()) {
             var leader = group.awaitLeader();
             var follower = group.followersOf(leader).getFirst();
-            Await.until("following", () -> leader.id().equals(follower.log().standing().leader()));
+            Await.until("following", () -> leader.id().equals(follower.log().status().leader()));
             var server = Objects.requireNonNull(follower.log().current());
 
             group.isolate(leader);

@@ -32,13 +32,13 @@ class FailedFetchesTest {
 
         assertThat(failures.isFailing()).isTrue();
         assertThat(failures.pause()).isPositive();
-        failures.forget();
+        failures.reset();
         assertThat(failures.isFailing()).isFalse();
     }
 
     private void breakOff(Path incoming, int bytes) throws IOException {
         Files.write(incoming.resolve("part"), new byte[bytes]);
-        failures.brokeOff(incoming);
+        failures.recordProgress(incoming);
         failures.add();
     }
 }

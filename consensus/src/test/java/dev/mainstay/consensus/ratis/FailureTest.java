@@ -266,8 +266,8 @@ class FailureTest {
                                     .anyMatch(node -> node.heard().failure().isPresent()));
 
             assertThat(group.nodes())
-                    .noneMatch(node -> node.log().standing().isLeader())
-                    .allMatch(node -> node.log().standing().leader() == null);
+                    .noneMatch(node -> node.log().status().isLeader())
+                    .allMatch(node -> node.log().status().leader() == null);
         }
     }
 

@@ -35,7 +35,7 @@ class FateTest {
             var leader = group.awaitLeader();
             leader.commit("x");
             var follower = group.followersOf(leader).getFirst();
-            Await.until("the leader known", () -> follower.log().standing().leader() != null);
+            Await.until("the leader known", () -> follower.log().status().leader() != null);
 
             var lost = follower.propose("y").get(60, TimeUnit.SECONDS);
 
@@ -126,7 +126,7 @@ class FateTest {
     void aCommandAboveTheByteLimit_doesNotCostTheLeadership() throws Exception {
         try (var group = LocalGroup.started(root, 1)) {
             var leader = group.awaitLeader();
-            long term = leader.log().standing().term();
+            long term = leader.log().status().term();
 
             var tooLarge = new CompletableFuture<ProposalFailure>();
             leader.log()
@@ -144,7 +144,7 @@ class FateTest {
 
             Await.until("applied", () -> leader.machine().count() == 1 || largest.isDone());
             assertThat(largest).isNotDone();
-            assertThat(leader.log().standing().term()).isEqualTo(term);
+            assertThat(leader.log().status().term()).isEqualTo(term);
         }
     }
 
@@ -152,7 +152,7 @@ class FateTest {
     void aCommandForAnotherTerm_isRefused() throws Exception {
         try (var group = LocalGroup.started(root, 1)) {
             var leader = group.awaitLeader();
-            long term = leader.log().standing().term();
+            long term = leader.log().status().term();
             var lost = new CompletableFuture<ProposalFailure>();
 
             leader.log().proposeIn(term + 1, new byte[1], Footprint.DELETES, lost::complete);
@@ -207,9 +207,9 @@ class FateTest {
             var leader = group.awaitLeader();
             leader.commit("before");
             group.isolate(leader);
-            var last = leader.log().standing().last();
+            var last = leader.log().status().last();
             var flying = leader.propose("x");
-            Await.until("in the log", () -> leader.log().standing().last().compareTo(last) > 0);
+            Await.until("in the log", () -> leader.log().status().last().compareTo(last) > 0);
 
             leader.stop();
 

@@ -89,9 +89,9 @@ class GroupGuardTest {
         var timeout = TimeDuration.valueOf(1, TimeUnit.SECONDS);
         var candidate = RoleInfoProto.newBuilder();
 
-        assertThat(GroupGuard.isPromising(candidate.setRoleElapsedTimeMs(900).build(), timeout))
+        assertThat(GroupGuard.canStillWin(candidate.setRoleElapsedTimeMs(900).build(), timeout))
                 .isTrue();
-        assertThat(GroupGuard.isPromising(candidate.setRoleElapsedTimeMs(2_000).build(), timeout))
+        assertThat(GroupGuard.canStillWin(candidate.setRoleElapsedTimeMs(2_000).build(), timeout))
                 .isFalse();
     }
 

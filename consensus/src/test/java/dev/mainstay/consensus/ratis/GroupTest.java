@@ -77,7 +77,7 @@ class GroupTest {
             second.commit("after");
 
             assertThat(second.machine().commands()).containsExactly("before", "after");
-            Await.until("told", () -> second.heard().readyTerm() == second.log().standing().term());
+            Await.until("told", () -> second.heard().readyTerm() == second.log().status().term());
         }
     }
 }

@@ -171,7 +171,7 @@ class InstallTest {
 
             away.start();
             awaitSame(away, next);
-            Await.until("it serves", () -> next.log().standing().isReady());
+            Await.until("it serves", () -> next.log().status().isReady());
             next.commit("later");
             awaitSame(away, next);
 
@@ -187,7 +187,7 @@ class InstallTest {
             leader.log().transferLeadership(next.id(), LogFixtures.PATIENCE);
             Await.until(
                     "the new leader is known",
-                    () -> next.id().equals(witness.log().standing().leader()));
+                    () -> next.id().equals(witness.log().status().leader()));
         } catch (Exception e) {
             throw new AssertionError(e);
         }

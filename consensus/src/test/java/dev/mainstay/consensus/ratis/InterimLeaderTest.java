@@ -23,7 +23,7 @@ final class InterimLeaderTest {
             var other = group.followersOf(leader).getLast();
             leader.commit("first");
             Await.until("all have it", () -> other.machine().has("first"));
-            long term = leader.log().standing().term();
+            long term = leader.log().status().term();
 
             // It cannot apply anything meanwhile.
             synchronized (behind.machine()) {
@@ -34,10 +34,10 @@ final class InterimLeaderTest {
                 leader.commit("last");
                 leader.stop();
 
-                Await.until("the other leads", () -> other.log().standing().isReady());
+                Await.until("the other leads", () -> other.log().status().isReady());
                 assertThat(other.log().offer())
-                        .isEqualTo(new LeadershipOffer(other.log().standing().term(), true));
-                assertThat(other.log().standing().term()).isGreaterThan(term + 1);
+                        .isEqualTo(new LeadershipOffer(other.log().status().term(), true));
+                assertThat(other.log().status().term()).isGreaterThan(term + 1);
                 assertThat(other.machine().has("last")).isTrue();
                 other.commit("after");
             }

@@ -255,7 +255,7 @@ public final class LocalGroup implements AutoCloseable {
                 () -> {
                     nodes.stream()
                             .filter(node -> node != former && node.isUp())
-                            .filter(node -> node.log().standing().isReady())
+                            .filter(node -> node.log().status().isReady())
                             .forEach(found::add);
                     return !found.isEmpty();
                 });

@@ -33,12 +33,12 @@ class LostAnswerTest {
         Await.until(
                 "the follower has it",
                 () ->
-                        leader.log().standing().last().value()
-                                        > leader.log().standing().committed().value()
+                        leader.log().status().last().value()
+                                        > leader.log().status().committed().value()
                                 && follower.log()
-                                        .standing()
+                                        .status()
                                         .flushed()
-                                        .equals(leader.log().standing().last()));
+                                        .equals(leader.log().status().last()));
         // The answer leaves a moment after the entry is on disk.
         Thread.sleep(Duration.ofMillis(500));
         group.firewall().heal();
@@ -71,10 +71,7 @@ class LostAnswerTest {
 
             Await.until(
                     "the leader knows",
-                    () ->
-                            leader.log()
-                                    .matchIndex(deaf.id())
-                                    .equals(leader.log().standing().last()));
+                    () -> leader.log().matchIndex(deaf.id()).equals(leader.log().status().last()));
         }
     }
 }

@@ -51,7 +51,7 @@ class MembershipTest {
 
             old.log().transferLeadership(target.id(), PATIENCE);
 
-            Await.until("the target leads", () -> target.log().standing().isReady());
+            Await.until("the target leads", () -> target.log().status().isReady());
             target.commit("y");
             Await.until("told", () -> old.heard().hasLostLeadership());
             Await.until("told", () -> target.heard().readyTerm() > 0);
@@ -92,14 +92,14 @@ class MembershipTest {
             leader.commit("x");
             var joiner = group.joiner();
             joiner.start();
-            assertThat(joiner.log().standing().role()).isEqualTo(Role.JOINING);
+            assertThat(joiner.log().status().role()).isEqualTo(Role.JOINING);
 
             leader.log().changeMembers(joiner.member(), null, PATIENCE);
 
             Await.until("caught up", () -> joiner.machine().has("x"));
             assertThat(voters(leader)).containsExactlyInAnyOrder(leader.id(), joiner.id());
             leader.log().transferLeadership(joiner.id(), PATIENCE);
-            Await.until("the joiner leads", () -> joiner.log().standing().isReady());
+            Await.until("the joiner leads", () -> joiner.log().status().isReady());
             joiner.stop();
             joiner.start();
             Await.until("still a voter", () -> voters(joiner).size() == 2);
@@ -124,7 +124,7 @@ class MembershipTest {
 
             leader.log().changeReplicas(replica.member(), null, PATIENCE);
 
-            Await.until("follows", () -> replica.log().standing().role() == Role.FOLLOWER);
+            Await.until("follows", () -> replica.log().status().role() == Role.FOLLOWER);
             Await.until("caught up", () -> replica.machine().has("x"));
             assertThat(voters(leader)).hasSize(2);
             assertThat(leader.log().membership().replicas()).containsExactly(replica.member());
@@ -137,16 +137,16 @@ class MembershipTest {
             Await.until("caught up", () -> replica.machine().has("without it"));
             voter.stop();
             var waiting = leader.propose("without a majority");
-            Await.until("no leader", () -> !leader.log().standing().isLeader());
+            Await.until("no leader", () -> !leader.log().status().isLeader());
             assertThat(replica.machine().has("without a majority")).isFalse();
-            assertThat(replica.log().standing().role()).isEqualTo(Role.FOLLOWER);
+            assertThat(replica.log().status().role()).isEqualTo(Role.FOLLOWER);
             voter.start();
 
             Await.until("promoted", () -> isPromoted(group.awaitLeader(), replica));
 
             voter.stop();
             group.awaitLeader().log().transferLeadership(replica.id(), PATIENCE);
-            Await.until("it leads", () -> replica.log().standing().isReady());
+            Await.until("it leads", () -> replica.log().status().isReady());
             replica.commit("y");
             assertThat(waiting).isDone();
         }
@@ -169,7 +169,7 @@ class MembershipTest {
             var replica = group.joiner();
             replica.start();
             leader.log().changeReplicas(replica.member(), null, PATIENCE);
-            Await.until("follows", () -> replica.log().standing().role() == Role.FOLLOWER);
+            Await.until("follows", () -> replica.log().status().role() == Role.FOLLOWER);
 
             leader.log().changeMembers(null, replica.id(), PATIENCE);
 
@@ -265,7 +265,7 @@ class MembershipTest {
             // It may be restarted as often as it likes before it is added.
             fresh.stop();
             fresh.start();
-            assertThat(fresh.log().standing().role()).isEqualTo(Role.JOINING);
+            assertThat(fresh.log().status().role()).isEqualTo(Role.JOINING);
 
             leader.log().changeMembers(fresh.member(), dead.id(), PATIENCE);
 
@@ -339,7 +339,7 @@ class MembershipTest {
 
             assertThatThrownBy(() -> full.handOverForSpace(server, PATIENCE))
                     .hasMessageContaining("the other disks are as full");
-            assertThat(leader.log().standing().isLeader()).isTrue();
+            assertThat(leader.log().status().isLeader()).isTrue();
             roomy.handOverForSpace(server, PATIENCE);
 
             assertThat(group.awaitLeaderOtherThan(leader)).isNotNull();
@@ -445,7 +445,7 @@ class MembershipTest {
 
             first.log().transferLeadership(second.id(), PATIENCE);
 
-            Await.until("follows", () -> first.log().standing().role() == Role.FOLLOWER);
+            Await.until("follows", () -> first.log().status().role() == Role.FOLLOWER);
             assertThat(first.log().gauges())
                     .containsKey("ratis.server." + first.id() + "_peerCommitIndex");
         }
@@ -472,7 +472,7 @@ class MembershipTest {
                 assertThat(node.heard().failure()).isEmpty();
             }
             group.awaitLeader().log().transferLeadership(mover.id(), PATIENCE);
-            Await.until("the mover leads", () -> mover.log().standing().isReady());
+            Await.until("the mover leads", () -> mover.log().status().isReady());
             mover.commit("z");
         }
     }
@@ -493,7 +493,7 @@ class MembershipTest {
 
             leader.log().transferLeadership(target.id(), PATIENCE);
 
-            Await.until("the target leads", () -> target.log().standing().isReady());
+            Await.until("the target leads", () -> target.log().status().isReady());
             assertThat(voters(target)).hasSize(3);
         }
     }

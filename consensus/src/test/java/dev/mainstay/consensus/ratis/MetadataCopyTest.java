@@ -54,7 +54,7 @@ class MetadataCopyTest {
         var identity = identity();
         var meta = file(identity, "raft-meta");
         Files.writeString(meta, "#\n#date\nterm=13\nvotedFor=n2\n");
-        MetadataCopy.vote(identity).keep();
+        MetadataCopy.vote(identity).save();
         Files.writeString(meta, left);
 
         MetadataCopy.vote(identity).restore();
@@ -68,7 +68,7 @@ class MetadataCopyTest {
         var file = file(identity, "raft-meta.conf");
         Files.write(file, configuration(11));
 
-        MetadataCopy.configuration(identity).keep(configuration(12));
+        MetadataCopy.configuration(identity).save(configuration(12));
 
         MetadataCopy.configuration(identity).restore();
         assertThat(file).hasBinaryContent(configuration(12));
@@ -80,7 +80,7 @@ class MetadataCopyTest {
         var identity = identity();
         var meta = file(identity, "raft-meta");
         Files.writeString(meta, "term=13\nvotedFor=n2\n");
-        MetadataCopy.vote(identity).keep();
+        MetadataCopy.vote(identity).save();
         var whole = "votedFor=%s\nterm=%d\n".formatted(votedFor, term);
         Files.writeString(meta, whole);
 
@@ -95,10 +95,10 @@ class MetadataCopyTest {
         var meta = file(identity, "raft-meta");
         Files.writeString(meta, "term=13\nvotedFor=n2\n");
         var vote = MetadataCopy.vote(identity);
-        vote.keep();
+        vote.save();
         Files.writeString(meta, "");
 
-        assertThatThrownBy(vote::keep)
+        assertThatThrownBy(vote::save)
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("raft-meta is damaged");
 
@@ -111,7 +111,7 @@ class MetadataCopyTest {
         var identity = identity();
         var conf = file(identity, "raft-meta.conf");
         Files.write(conf, configuration(5));
-        MetadataCopy.configuration(identity).keep();
+        MetadataCopy.configuration(identity).save();
         Files.write(conf, new byte[0]);
 
         MetadataCopy.configuration(identity).restore();
@@ -135,7 +135,7 @@ class MetadataCopyTest {
         var identity = identity();
         var conf = file(identity, "raft-meta.conf");
         Files.write(conf, configuration(5));
-        MetadataCopy.configuration(identity).keep();
+        MetadataCopy.configuration(identity).save();
         Files.write(conf, configuration(6));
 
         MetadataCopy.configuration(identity).restore();
@@ -171,7 +171,7 @@ class MetadataCopyTest {
         try (var group = LocalGroup.started(directory, 1)) {
             var node = group.awaitLeader();
             node.commit("a");
-            long term = node.log().standing().term();
+            long term = node.log().status().term();
             node.stop();
             var identity = Identity.claim(node.directory());
             Files.writeString(node.directory().resolve("vote"), "term=0\nvotedFor=n1\n");
@@ -189,7 +189,7 @@ class MetadataCopyTest {
         var identity = identity();
         var conf = file(identity, "raft-meta.conf");
         Files.write(conf, configuration(5));
-        MetadataCopy.configuration(identity).keep();
+        MetadataCopy.configuration(identity).save();
         Files.delete(conf);
 
         MetadataCopy.configuration(identity).restore();
@@ -208,13 +208,13 @@ class MetadataCopyTest {
             var leader = group.awaitLeader();
             leader.commit("a");
             var log = leader.log();
-            var last = log.standing().last();
+            var last = log.status().last();
             var server = Objects.requireNonNull(log.current());
 
             server.close();
 
-            assertThat(server.standing(-1).last()).isEqualTo(last);
-            assertThat(server.standing(-1).isLeader()).isFalse();
+            assertThat(server.status(-1).last()).isEqualTo(last);
+            assertThat(server.status(-1).isLeader()).isFalse();
         }
     }
 }

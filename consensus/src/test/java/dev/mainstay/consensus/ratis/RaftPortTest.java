@@ -71,7 +71,8 @@ class RaftPortTest {
                         server,
                         PeerRequests.toRatis(server),
                         new MainstayRpc(),
-                        new MainstayRpc.Port(address, PeerEncryption.NONE, RaftPort.Wires.WHOLE));
+                        new MainstayRpc.Port(
+                                address, PeerEncryption.NONE, RaftPort.NetworkFaults.WHOLE));
         ports.add(port);
         port.start();
         return port;
@@ -166,7 +167,8 @@ class RaftPortTest {
     private static final class SlowLine implements PeerEncryption {
 
         @Override
-        public Line toCalled(Socket connected, MemberId member, String host) throws IOException {
+        public Streams secureOutgoing(Socket connected, MemberId member, String host)
+                throws IOException {
             var out = connected.getOutputStream();
             var slow =
                     new OutputStream() {
@@ -193,12 +195,12 @@ class RaftPortTest {
                             }
                         }
                     };
-            return new Line(connected.getInputStream(), slow);
+            return new Streams(connected.getInputStream(), slow);
         }
 
         @Override
-        public Line toCaller(Socket accepted) throws IOException {
-            return Line.plain(accepted);
+        public Streams secureIncoming(Socket accepted) throws IOException {
+            return Streams.plain(accepted);
         }
     }
 
@@ -251,7 +253,7 @@ class RaftPortTest {
     private static Stream<Arguments> whoWait() {
         var greeting = WireFormat.greeting(WireFormat.Kind.ENTRIES, CALLED_ID);
         return Stream.of(
-                arguments(named("who say nothing", new byte[0]), RaftPort.STRANGERS_MAX),
+                arguments(named("who say nothing", new byte[0]), RaftPort.UNIDENTIFIED_MAX),
                 arguments(named("who ask nothing", greeting), RaftPort.SILENT_MAX),
                 arguments(named("who do not come to an end", beginning()), RaftPort.SENDING_MAX));
     }

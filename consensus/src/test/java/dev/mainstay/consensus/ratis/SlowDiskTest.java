@@ -47,7 +47,7 @@ class SlowDiskTest {
         }
         var division = Objects.requireNonNull(leader.log().current()).division();
         var next = Arrays.stream(division.getInfo().getFollowerNextIndices()).min().orElseThrow();
-        return leader.log().standing().last().value() + 1 - next;
+        return leader.log().status().last().value() + 1 - next;
     }
 
     @Test
@@ -60,9 +60,9 @@ class SlowDiskTest {
                     () ->
                             group.node(2)
                                     .log()
-                                    .standing()
+                                    .status()
                                     .committed()
-                                    .equals(leader.standing().committed()));
+                                    .equals(leader.status().committed()));
 
             disk.ready();
 
@@ -84,7 +84,7 @@ class SlowDiskTest {
             disk.ready();
             Await.until(
                     "it has what it was sent",
-                    () -> follower.log().standing().flushed().value() >= 0);
+                    () -> follower.log().status().flushed().value() >= 0);
             Thread.sleep(Duration.ofMillis(300));
             group.firewall().heal();
 

@@ -44,7 +44,7 @@ final class SlowFollower implements AutoCloseable {
                 public void appending(FollowerInfo follower) {}
 
                 @Override
-                public void feeding(FollowerInfo follower) {}
+                public void replicating(FollowerInfo follower) {}
 
                 @Override
                 public void leaderDied(MemberId leader) {}
@@ -132,7 +132,7 @@ final class SlowFollower implements AutoCloseable {
 
     List<RaftPeerProto> peers(int... members) {
         return IntStream.of(members)
-                .mapToObj(at -> RaftNames.peer(group.node(at).member()).getRaftPeerProto())
+                .mapToObj(at -> RatisTypes.peer(group.node(at).member()).getRaftPeerProto())
                 .toList();
     }
 
@@ -184,7 +184,7 @@ final class SlowFollower implements AutoCloseable {
 
     private RaftRpcRequestProto from(int member) {
         return RaftRpcRequestProto.newBuilder()
-                .setRequestorId(RaftNames.peerId(group.node(member).id()).toByteString())
+                .setRequestorId(RatisTypes.peerId(group.node(member).id()).toByteString())
                 .setReplyId(running.peerId.toByteString())
                 .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(running.groupId))
                 .build();

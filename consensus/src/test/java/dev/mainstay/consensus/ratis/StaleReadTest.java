@@ -72,17 +72,17 @@ class StaleReadTest {
 
         @Override
         public long term() {
-            return node.log().standing().term();
+            return node.log().status().term();
         }
 
         @Override
         public boolean isReady() {
-            return node.log().standing().isReady();
+            return node.log().status().isReady();
         }
 
         @Override
         public LogIndex committed() {
-            return node.log().standing().committed();
+            return node.log().status().committed();
         }
 
         @Override
@@ -168,7 +168,7 @@ class StaleReadTest {
             next.commit("v2");
             long acknowledgedNanos = System.nanoTime();
             var acknowledged = next.machine().applied().index();
-            Await.until("the old leader gives up", () -> !old.log().standing().isLeader());
+            Await.until("the old leader gives up", () -> !old.log().status().isLeader());
 
             assertThat(reader.reads).as("reads before the cut").isNotEmpty();
             assertThat(reader.stale(acknowledgedNanos, acknowledged)).isZero();
@@ -183,7 +183,7 @@ class StaleReadTest {
             var joiner = group.joiner();
             joiner.start();
 
-            assertThat(List.of(joiner.log().standing().role().name())).containsExactly("JOINING");
+            assertThat(List.of(joiner.log().status().role().name())).containsExactly("JOINING");
         }
     }
 }

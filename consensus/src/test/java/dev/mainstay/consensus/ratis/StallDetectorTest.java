@@ -14,7 +14,7 @@ class StallDetectorTest {
             new StallDetector(Duration.ofSeconds(5), Duration.ofSeconds(30));
 
     private Advice lookAt(long seconds, long last, long flushed) {
-        return watch.look(TimeUnit.SECONDS.toNanos(seconds), last, flushed);
+        return watch.check(TimeUnit.SECONDS.toNanos(seconds), last, flushed);
     }
 
     @Test

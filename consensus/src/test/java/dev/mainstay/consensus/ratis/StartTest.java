@@ -146,7 +146,7 @@ class StartTest {
 
             Objects.requireNonNull(leader.log().current()).server().close();
 
-            assertThat(leader.log().standing().role()).isEqualTo(Role.STOPPED);
+            assertThat(leader.log().status().role()).isEqualTo(Role.STOPPED);
         }
     }
 
@@ -244,7 +244,7 @@ class StartTest {
             var others =
                     group.nodes().stream()
                             .filter(node -> node != follower)
-                            .map(node -> RaftNames.peer(node.member()).getRaftPeerProto())
+                            .map(node -> RatisTypes.peer(node.member()).getRaftPeerProto())
                             .toList();
             var older =
                     LogEntryProto.newBuilder()

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Makes one member's Raft port obey a [Firewall]. A connection that lost a message in either
 /// direction is silent from then on, and breaks when the wires are healed, as one through a cut
 /// cable does; with [Firewall#silently] it stays silent.
-final class WireCutter implements RaftPort.Wires {
+final class WireCutter implements RaftPort.NetworkFaults {
 
     private final MemberId self;
     private final Firewall firewall;

@@ -34,7 +34,8 @@ class WireFormatTest {
     @ParameterizedTest
     @EnumSource
     void aGreeting_saysWhatIsAsked(WireFormat.Kind kind) throws IOException {
-        assertThat(WireFormat.greeted(in(WireFormat.greeting(kind, SELF)), SELF)).isEqualTo(kind);
+        assertThat(WireFormat.readGreeting(in(WireFormat.greeting(kind, SELF)), SELF))
+                .isEqualTo(kind);
     }
 
     @ParameterizedTest(name = "byte {0} is {1}")
@@ -43,7 +44,7 @@ class WireFormatTest {
         var greeting = WireFormat.greeting(WireFormat.Kind.VOTE, SELF);
         greeting[at] = value;
 
-        assertThatThrownBy(() -> WireFormat.greeted(in(greeting), SELF))
+        assertThatThrownBy(() -> WireFormat.readGreeting(in(greeting), SELF))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith("no member of this version calls");
     }
@@ -53,7 +54,7 @@ class WireFormatTest {
         var other = RaftPeerId.valueOf("n1.0000000000000002");
         var greeting = WireFormat.greeting(WireFormat.Kind.ENTRIES, other);
 
-        assertThatThrownBy(() -> WireFormat.greeted(in(greeting), SELF))
+        assertThatThrownBy(() -> WireFormat.readGreeting(in(greeting), SELF))
                 .isInstanceOf(IOException.class)
                 .hasMessage("it calls another member: n1.0000000000000002");
     }

@@ -113,7 +113,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
                 observer,
                 () -> {
                     var statuses = statuses();
-                    var leader = gateway.standing().leader();
+                    var leader = gateway.status().leader();
                     return MembersResponse.newBuilder()
                             .addAllMembers(statuses)
                             .setLeader(leader == null ? "" : leader.name())
@@ -171,7 +171,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
                             .transferLeadership(
                                     target.isEmpty() ? null : member(target, 0).id(),
                                     millis(request.getTimeoutMillis(), TRANSFER_MILLIS));
-                    var leader = gateway.standing().leader();
+                    var leader = gateway.status().leader();
                     return TransferResponse.newBuilder()
                             .setLeader(leader == null ? "" : leader.name())
                             .build();

@@ -68,7 +68,7 @@ public final class AuthoritySharing {
         }
         try {
             for (var member : gateway.membership().members()) {
-                if (!member.id().equals(gateway.standing().self())) {
+                if (!member.id().equals(gateway.status().self())) {
                     offer(member, channels.apply(member));
                 }
             }

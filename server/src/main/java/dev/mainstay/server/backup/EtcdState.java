@@ -39,7 +39,7 @@ final class EtcdState {
     private final Map<Long, Long> leases = new HashMap<>();
 
     /// The changes of the newest revision, at which a watch may begin.
-    private final List<ChangeRows.Touched> newest = new ArrayList<>();
+    private final List<ChangeRows.KeyChange> newest = new ArrayList<>();
 
     private long revision = 1;
     private long kvSum;
@@ -132,7 +132,7 @@ final class EtcdState {
                             found.getValue().toByteArray());
             batch.put(ColumnFamily.CURRENT, key.bytes(), VersionRecords.record(key, version));
         }
-        newest.add(new ChangeRows.Touched(key, !isDeletion, 0));
+        newest.add(new ChangeRows.KeyChange(key, !isDeletion, 0));
     }
 
     /// Computes the checksum and attaches keys to leases, now that the newest versions are known.
@@ -160,7 +160,7 @@ final class EtcdState {
         var changes = new ChangeRows.Writer(micros, batch);
         changes.add(revision, 0, new ChangeRows.Id(0, 0), newest);
         changes.finish();
-        var marks =
+        var metadata =
                 new StateMetadata(
                         new Position(INDEX, 1, revision, 0, micros),
                         new StateMetadata.Floors(revision, revision, revision),
@@ -168,7 +168,7 @@ final class EtcdState {
                         new StateMetadata.Cursors(revision, revision, revision, revision),
                         0,
                         revision);
-        batch.put(ColumnFamily.META, MetaRows.marks(), marks.encode());
+        batch.put(ColumnFamily.META, MetaRows.metadata(), metadata.encode());
         write();
         rows.flush();
     }

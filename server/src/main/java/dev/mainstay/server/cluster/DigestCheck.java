@@ -89,9 +89,9 @@ public final class DigestCheck implements Feed.Listener {
         long checkIndex = checkIndex();
         if (checkIndex != answered) {
             answered = checkIndex;
-            put(name(gateway.standing().self()), checkIndex + " " + at(checkIndex));
+            put(name(gateway.status().self()), checkIndex + " " + at(checkIndex));
         }
-        if (gateway.standing().isLeader() && System.nanoTime() - askedNanos > EVERY_NANOS) {
+        if (gateway.status().isLeader() && System.nanoTime() - askedNanos > EVERY_NANOS) {
             askedNanos = System.nanoTime();
             long revision = gateway.store().position().revision();
             if (revision != askedRevision) {
@@ -118,7 +118,7 @@ public final class DigestCheck implements Feed.Listener {
 
     /// Returns whether this member agrees with the majority; null if that is not known.
     private @Nullable Boolean agreesWithMajority(long checkIndex) {
-        var self = gateway.standing().self().name();
+        var self = gateway.status().self().name();
         return compare(checkIndex).stream()
                 .filter(replica -> replica.member().equals(self))
                 .findFirst()

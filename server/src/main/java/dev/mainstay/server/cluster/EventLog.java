@@ -68,23 +68,23 @@ public final class EventLog {
     /// Observes who leads, and records an event if this node has become the leader. Called many
     /// times a second by one thread; never blocks.
     public void sample() {
-        var standing = gateway.standing();
+        var status = gateway.status();
         long now = now();
-        if (standing.isLeader()) {
-            if (standing.term() == ledTerm) {
-                leaderHistory.noteLeader(standing.self().name(), ledTerm, now, now);
+        if (status.isLeader()) {
+            if (status.term() == ledTerm) {
+                leaderHistory.noteLeader(status.self().name(), ledTerm, now, now);
                 writeOvertaken();
-            } else if (standing.isReady() && !isWriting) {
-                ledTerm = standing.term();
-                writeLeader(standing, now);
+            } else if (status.isReady() && !isWriting) {
+                ledTerm = status.term();
+                writeLeader(status, now);
             }
             return;
         }
         long silent = silentMillis.getAsLong();
-        var leader = standing.leader();
+        var leader = status.leader();
         if (silent >= 0 && leader != null) {
-            leaderHistory.noteLeader(leader.name(), standing.term(), now - silent * 1_000, now);
-        } else if (standing.role() == Role.CANDIDATE) {
+            leaderHistory.noteLeader(leader.name(), status.term(), now - silent * 1_000, now);
+        } else if (status.role() == Role.CANDIDATE) {
             leaderHistory.noteElection(now);
         }
     }
@@ -99,17 +99,17 @@ public final class EventLog {
         }
     }
 
-    private void writeLeader(MemberStatus standing, long now) {
+    private void writeLeader(MemberStatus status, long now) {
         var newest = newest();
         boolean isKnown =
                 newest != null
                         && newest.event().kind() == Kind.LEADER
-                        && newest.event().term() == standing.term();
+                        && newest.event().term() == status.term();
         if (isKnown) {
             return;
         }
-        var self = standing.self().name();
-        long term = standing.term();
+        var self = status.self().name();
+        long term = status.term();
         long lsn = gateway.store().position().lsn();
         long served = newest == null ? 0 : newest.event().term();
         var change = leaderHistory.becomeLeader(self, term, offer.get(), served, lsn, now);
@@ -164,13 +164,13 @@ public final class EventLog {
     ///
     /// @param settings the current cluster-wide SQL settings, by name
     public void recordChanges(Map<String, String> settings) {
-        var standing = gateway.standing();
+        var status = gateway.status();
         long index = gateway.store().position().index();
         if (index == recordedIndex || isWriting) {
             return;
         }
         var newest = newest();
-        if (!standing.isLeader() || !standing.isReady() || isWriting || newest == null) {
+        if (!status.isLeader() || !status.isReady() || isWriting || newest == null) {
             return;
         }
         var voters = gateway.membership().isChanging() ? newest.voters() : voters();
@@ -220,7 +220,7 @@ public final class EventLog {
     }
 
     private Event event(Kind kind, String member, String detail) {
-        return new Event(now(), kind, member, gateway.standing().term(), detail, null);
+        return new Event(now(), kind, member, gateway.status().term(), detail, null);
     }
 
     /// Returns all events, oldest first. Any thread.

@@ -41,11 +41,11 @@ record LocalProgress(
     static LocalProgress of(
             Gateway gateway, @Nullable Position paused, boolean isCopying, Rate rate) {
         var applied = gateway.store().position();
-        var standing = gateway.standing();
-        long committed = standing.committed().value();
+        var status = gateway.status();
+        long committed = status.committed().value();
         return new LocalProgress(
                 committed,
-                Math.max(applied.index(), Math.min(standing.flushed().value(), committed)),
+                Math.max(applied.index(), Math.min(status.flushed().value(), committed)),
                 applied,
                 paused == null ? applied : paused,
                 paused == null ? gateway.stalenessMillis() : -1,

@@ -82,7 +82,7 @@ public final class NodeCluster implements Cluster {
 
     /// Returns whether this member has no vote.
     public boolean isReplica() {
-        return gateway.membership().isReplica(gateway.standing().self());
+        return gateway.membership().isReplica(gateway.status().self());
     }
 
     /// Sets the source of `pg_hba_file_rules`.
@@ -221,14 +221,14 @@ public final class NodeCluster implements Cluster {
 
     @Override
     public @Nullable String leaderAddress() {
-        var leader = gateway.standing().leader();
+        var leader = gateway.status().leader();
         return leader == null
                 ? null
                 : gateway.membership().find(leader).map(Member::sqlAddress).orElse(null);
     }
 
     private @Nullable Sender sender(MemberId member) {
-        var feeder = gateway.members().feeder(member);
+        var feeder = gateway.members().replicationThread(member);
         return feeder == null
                 ? null
                 : new Sender(feeder.thread(), feeder.startMillis() * 1_000 - EPOCH_MICROS);
@@ -244,7 +244,7 @@ public final class NodeCluster implements Cluster {
         checkAddress(address, null);
         change(members -> members.announce(List.of("http://" + address), isReplica));
         return gateway.membership()
-                        .find(gateway.standing().self())
+                        .find(gateway.status().self())
                         .map(Member::grpcAddress)
                         .orElse("HOST:PORT")
                 + joinOptions.get();
@@ -370,7 +370,7 @@ public final class NodeCluster implements Cluster {
 
     @Override
     public String self() {
-        return gateway.standing().self().name();
+        return gateway.status().self().name();
     }
 
     @Override
@@ -406,7 +406,7 @@ public final class NodeCluster implements Cluster {
     private @Nullable String transferLeadership(@Nullable MemberId targetId, Duration timeout) {
         try {
             var leader =
-                    new Switchover(gateway::standing, gateway.members()::transferLeadership)
+                    new Switchover(gateway::status, gateway.members()::transferLeadership)
                             .run(targetId, timeout);
             return leader == null ? null : leader.name();
         } catch (LogOperationException e) {

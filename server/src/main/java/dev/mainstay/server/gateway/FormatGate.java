@@ -71,14 +71,14 @@ public final class FormatGate {
     /// @param runningFormat asks a member for the newest format that its running build reads; 0 if
     ///   the member does not answer
     public void advance(ToIntFunction<Member> runningFormat) {
-        var self = name(gateway.standing().self());
+        var self = name(gateway.status().self());
         if (parse(setting(gateway.store(), self)) != Feature.NEWEST_FORMAT) {
             write(self, Integer.toString(Feature.NEWEST_FORMAT), null);
             return;
         }
         var stored = setting(gateway.store(), GROUP);
         int current = parse(stored);
-        if (current >= Feature.NEWEST_FORMAT || !gateway.standing().isLeader()) {
+        if (current >= Feature.NEWEST_FORMAT || !gateway.status().isLeader()) {
             return;
         }
         int common = lowest(member -> parse(setting(gateway.store(), name(member.id()))));

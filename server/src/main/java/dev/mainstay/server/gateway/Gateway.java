@@ -58,11 +58,11 @@ public interface Gateway {
     Feed feed();
 
     /// Returns this member's role, term and indexes, as far as it knows them itself.
-    MemberStatus standing();
+    MemberStatus status();
 
     /// See [dev.mainstay.consensus.ReplicatedLog#leadingTerm].
     default long leadingTerm() {
-        var now = standing();
+        var now = status();
         return now.isLeader() && now.isReady() ? now.term() : 0;
     }
 

@@ -148,15 +148,14 @@ public final class GroupGateway implements Gateway {
                         log, dependencies.machine, freshness, threads, scheduler::isStopping);
         var catchUp =
                 new CatchUpCheck(
-                        this::standing,
+                        this::status,
                         this::membership,
                         () -> stalenessMillis() >= 0,
                         System::nanoTime);
         parts = new Parts(dependencies, leases, members, reads, catchUp);
         leadership.setMembers(log.membership());
-        leadership.setLeader(log.standing().leader());
-        pending.routeBy(
-                new LogOrLeader(log.standing().self(), log, leadership, dependencies.remote));
+        leadership.setLeader(log.status().leader());
+        pending.routeBy(new LogOrLeader(log.status().self(), log, leadership, dependencies.remote));
         var retention =
                 new Retention(
                         settings.retention,
@@ -170,7 +169,7 @@ public final class GroupGateway implements Gateway {
         scheduler.every(
                 FLOORS_MILLIS,
                 () -> scheduler.runOnStorageThread(() -> enforceRetention(retention)));
-        askForIncarnation(log.standing().self());
+        askForIncarnation(log.status().self());
         scheduler.begin();
     }
 
@@ -186,7 +185,7 @@ public final class GroupGateway implements Gateway {
 
     private void retryCalls() {
         if (pending.hasParked()) {
-            leadership.setLeader(parts().dependencies.log.standing().leader());
+            leadership.setLeader(parts().dependencies.log.status().leader());
             pending.retry();
         }
     }
@@ -273,7 +272,7 @@ public final class GroupGateway implements Gateway {
 
     @Override
     public void readAheadElsewhere(Command command, Duration atMost, Runnable done) {
-        var own = standing().self();
+        var own = status().self();
         var others =
                 membership().members().stream().filter(member -> !member.id().equals(own)).toList();
         if (leadership.isLeading() && !others.isEmpty()) {
@@ -344,8 +343,8 @@ public final class GroupGateway implements Gateway {
     }
 
     @Override
-    public MemberStatus standing() {
-        return parts().dependencies.log.standing();
+    public MemberStatus status() {
+        return parts().dependencies.log.status();
     }
 
     @Override
@@ -384,7 +383,7 @@ public final class GroupGateway implements Gateway {
             return false;
         }
         // This node may have heard of another leader since the log last checked.
-        var now = standing();
+        var now = status();
         return now.isLeader() || now.leader() == null;
     }
 

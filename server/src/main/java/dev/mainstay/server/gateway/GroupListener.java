@@ -54,7 +54,7 @@ final class GroupListener implements LogListener {
     @Override
     public void leadershipReady(long term) {
         scheduler.later(() -> {
-            var now = node.get().log().standing();
+            var now = node.get().log().status();
             if (now.role() != Role.LEADER || now.term() != term) {
                 // Leadership was lost again, and that event came first.
                 return;

@@ -92,14 +92,14 @@ public final class GroupMembers implements Members {
     @Override
     public List<MemberReport> collectReports(Duration timeout) throws InterruptedException {
         var membership = log.membership();
-        var standing = log.standing();
+        var status = log.status();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var answers = new ArrayList<Future<Optional<Report>>>();
             for (var member : membership.members()) {
                 answers.add(
                         threads.submit(() ->
-                                member.id().equals(standing.self())
-                                        ? Optional.of(ownReport(standing))
+                                member.id().equals(status.self())
+                                        ? Optional.of(ownReport(status))
                                         : remote.report(member, timeout)));
             }
             return reports(membership, answers);
@@ -154,22 +154,22 @@ public final class GroupMembers implements Members {
 
     /// Returns this member's own report.
     public Report ownReport() {
-        return ownReport(log.standing());
+        return ownReport(log.status());
     }
 
-    private Report ownReport(MemberStatus standing) {
+    private Report ownReport(MemberStatus status) {
         return new Report(
-                standing.role().name().toLowerCase(Locale.ROOT),
-                standing.term(),
-                standing.applied().value(),
-                standing.committed().value(),
+                status.role().name().toLowerCase(Locale.ROOT),
+                status.term(),
+                status.applied().value(),
+                status.committed().value(),
                 self.version,
                 self.isDiskFull.getAsBoolean());
     }
 
     @Override
-    public @Nullable ReplicationThread feeder(MemberId member) {
-        return log.feeder(member);
+    public @Nullable ReplicationThread replicationThread(MemberId member) {
+        return log.replicationThread(member);
     }
 
     @Override
@@ -248,7 +248,7 @@ public final class GroupMembers implements Members {
             log.changeMembers(add, remove, timeout);
             return;
         }
-        awaitApplied(log.standing().committed(), timeout);
+        awaitApplied(log.status().committed(), timeout);
         long number = add.id().number();
         if (announcements.isPromoted(number) && log.membership().isReplica(add.id())) {
             log.changeReplicas(null, add.id(), timeout);
@@ -263,7 +263,7 @@ public final class GroupMembers implements Members {
     private void awaitApplied(LogIndex committed, Duration timeout)
             throws LogOperationException, InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
-        while (log.standing().applied().compareTo(committed) < 0) {
+        while (log.status().applied().compareTo(committed) < 0) {
             if (System.nanoTime() - end > 0) {
                 throw new LogOperationException(Kind.TIMED_OUT, "the leader is slow to apply");
             }

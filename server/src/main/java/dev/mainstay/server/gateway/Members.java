@@ -19,7 +19,7 @@ public interface Members {
     List<MemberReport> collectReports(Duration timeout) throws InterruptedException;
 
     /// Returns the thread that replicates the log to `member`; null if this node does not lead.
-    default @Nullable ReplicationThread feeder(MemberId member) {
+    default @Nullable ReplicationThread replicationThread(MemberId member) {
         return null;
     }
 

@@ -10,7 +10,7 @@ import dev.mainstay.server.gateway.Outcome.NotApplied;
 import dev.mainstay.server.group.AwaitedTransactions;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.CommandCodec;
-import dev.mainstay.statemachine.command.Result;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import java.util.ArrayList;
@@ -210,7 +210,7 @@ final class PendingCommands implements AwaitedTransactions {
     private record Answer(Consumer<Outcome> listener, Outcome outcome) {}
 
     @Override
-    public void applied(LogPosition at, List<Result> results, List<Runnable> due) {
+    public void applied(LogPosition at, List<CommandResult> results, List<Runnable> due) {
         var answers = new ArrayList<Answer>();
         if (!byId.isEmpty()) {
             for (var result : results) {
@@ -240,7 +240,7 @@ final class PendingCommands implements AwaitedTransactions {
         }
     }
 
-    private void answer(LogPosition at, Result result, List<Answer> answers) {
+    private void answer(LogPosition at, CommandResult result, List<Answer> answers) {
         var call = byId.get(result.id());
         if (call == null) {
             return;
@@ -265,7 +265,7 @@ final class PendingCommands implements AwaitedTransactions {
 
     /// Returns the client's outcome. An id that has expired at the first attempt was never
     /// executed; after an attempt in doubt, the outcome is unknown.
-    private static Outcome outcome(LogPosition at, Result result, PendingCommand call) {
+    private static Outcome outcome(LogPosition at, CommandResult result, PendingCommand call) {
         return result.verdict() instanceof Verdict.Expired && call.isInDoubt()
                 ? new NotApplied(new Unknown(Reason.TIMED_OUT))
                 : new Applied(at.term(), at.index(), result);

@@ -1,7 +1,7 @@
 package dev.mainstay.server.group;
 
 import dev.mainstay.consensus.LogPosition;
-import dev.mainstay.statemachine.command.Result;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import java.util.List;
 
@@ -12,7 +12,7 @@ public interface AwaitedTransactions {
 
     /// Reports the results of an entry, after the applied index has advanced. `due` are the reads
     /// that waited for it.
-    void applied(LogPosition at, List<Result> results, List<Runnable> due);
+    void applied(LogPosition at, List<CommandResult> results, List<Runnable> due);
 
     /// Reports that a checkpoint replaced the state. A pending transaction may have been decided in
     /// the skipped entries.

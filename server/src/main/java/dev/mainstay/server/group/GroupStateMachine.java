@@ -149,15 +149,15 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     }
 
     @Override
-    public void diskIsFull(boolean isFull) {
-        store.spaceIsShort(isFull);
+    public void setDiskFull(boolean isFull) {
+        store.setSpaceShort(isFull);
     }
 
     @Override
-    public void spareSpace(long bytes) {
+    public void setCompactionSpace(long bytes) {
         var current = store;
         try {
-            current.roomToMerge(bytes);
+            current.setCompactionSpace(bytes);
         } catch (IllegalStateException e) {
             // The store was replaced, or the member is stopping. A new store gets the next update.
             LOG.debug("the state does not hear of its space: {}", e.toString());

@@ -7,7 +7,7 @@ import dev.mainstay.client.proto.WatchRequest;
 import dev.mainstay.client.proto.WatchResponse;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.kv.AccessRules.LeaseKeys;
-import dev.mainstay.server.kv.AccessRules.OnDisk;
+import dev.mainstay.server.kv.AccessRules.WouldBlock;
 import dev.mainstay.server.kv.json.CallOrigin;
 import dev.mainstay.server.security.Audit;
 import dev.mainstay.server.security.Authenticators;
@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stands before every gRPC service of a node, and lets a call through if its caller has the
-/// [Privilege] that the method needs. Runs on the event loop.
+/// Intercepts every gRPC call of a node, and admits it only if the caller has the [Privilege] that
+/// the method needs. Runs on the event loop.
 final class AccessGuard implements ServerInterceptor {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessGuard.class);
@@ -39,7 +39,7 @@ final class AccessGuard implements ServerInterceptor {
     /// The caller's address, for the service that checks passwords.
     static final Context.Key<String> ADDRESS = Context.keyWithDefault("address", "-");
 
-    /// The fields of requests that the audit shows. Passwords are not among them.
+    /// The request fields that the audit log shows. Passwords are not among them.
     private static final Set<String> AUDITED_FIELDS =
             Set.of(
                     "name",
@@ -59,18 +59,18 @@ final class AccessGuard implements ServerInterceptor {
             Status.UNAUTHENTICATED.withDescription("only for members with a certificate");
 
     private final AdministratorCheck administrators;
-    private final AccountStore book;
+    private final AccountStore accountStore;
     private final Gateway gateway;
     private final Authenticators authenticators;
     private final ResponseHeaders headers;
     private final ThrottledAudit audit = new ThrottledAudit();
 
-    AccessGuard(AccountStore book, Gateway gateway, Authenticators authenticators) {
+    AccessGuard(AccountStore accountStore, Gateway gateway, Authenticators authenticators) {
         this.authenticators = authenticators;
-        this.book = book;
+        this.accountStore = accountStore;
         this.gateway = gateway;
         this.headers = new ResponseHeaders(gateway);
-        this.administrators = new AdministratorCheck(book, gateway, authenticators);
+        this.administrators = new AdministratorCheck(accountStore, gateway, authenticators);
     }
 
     @Override
@@ -92,7 +92,7 @@ final class AccessGuard implements ServerInterceptor {
                             ? next.startCall(call, headers)
                             : refuse(call, headers, NOT_A_MEMBER);
             case CLIENT ->
-                    method.getType() == MethodType.UNARY && !book.now().isOn()
+                    method.getType() == MethodType.UNARY && !accountStore.now().isOn()
                             ? next.startCall(call, headers)
                             : new Guarded<>(call, headers, false).start(headers, next);
             case ADMINISTRATOR -> new Guarded<>(call, headers, true).start(headers, next);
@@ -115,21 +115,23 @@ final class AccessGuard implements ServerInterceptor {
                 call.getMethodDescriptor().getBareMethodName() + ": " + why.getDescription());
     }
 
-    /// A call whose requests are looked at, and which may get an answer from here.
+    /// A call whose requests are checked one by one. The guard may respond in place of the service.
     private final class Guarded<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         private final Caller caller;
         private final boolean needsAdministrator;
 
-        /// As in etcd, who was here before accounts were in use keeps the leases.
-        private final boolean wasOpen = !book.now().isOn();
+        /// Whether the call began before auth was enabled. As in etcd, such a stream may keep
+        /// renewing its leases.
+        private final boolean wasOpen = !accountStore.now().isOn();
 
-        /// Guarded by `this`, as is sending: a watch answers on threads of its own.
+        /// Guarded by `this`, as is sending, because a watch responds from other threads.
         private boolean hasHeaders;
 
         private boolean isRefused;
 
-        /// What the latest request was checked by. Volatile: a storage thread may have checked it.
+        /// The accounts that the latest request was checked against. Written by the event loop or a
+        /// storage thread.
         private volatile Accounts checkedBy = Accounts.NONE;
 
         Guarded(ServerCall<Q, A> call, Metadata headers, boolean needsAdministrator) {
@@ -139,8 +141,8 @@ final class AccessGuard implements ServerInterceptor {
         }
 
         private void check(Object request, LeaseKeys leases, boolean mayBlock)
-                throws Rejection, OnDisk {
-            var accounts = needsAdministrator ? book.local() : book.now();
+                throws Rejection, WouldBlock {
+            var accounts = needsAdministrator ? accountStore.local() : accountStore.now();
             checkedBy = accounts;
             if (needsAdministrator) {
                 administrators.require(accounts, caller, request, mayBlock);
@@ -153,11 +155,11 @@ final class AccessGuard implements ServerInterceptor {
             return new Checked(next.startCall(this, headers));
         }
 
-        /// Lets those requests through that are permitted, as soon as that is known.
+        /// Passes each request on to the service once it is known to be permitted.
         private final class Checked extends SimpleForwardingServerCallListener<Q> {
 
-            /// The only request of this call is with a storage thread. Guarded by `this`, as is the
-            /// next.
+            /// Whether a storage thread is checking this call's only request. Guarded by `this`, as
+            /// is the next field.
             private boolean isBeingChecked;
 
             private boolean isAtItsEnd;
@@ -173,7 +175,7 @@ final class AccessGuard implements ServerInterceptor {
                     pass(request);
                 } catch (Rejection e) {
                     refuse(request, e.error().status());
-                } catch (OnDisk e) {
+                } catch (WouldBlock e) {
                     checkElsewhere(request);
                 }
             }
@@ -189,7 +191,7 @@ final class AccessGuard implements ServerInterceptor {
                 synchronized (this) {
                     isBeingChecked = true;
                 }
-                var goOn = Context.current().wrap(() -> goOn(request));
+                var resume = Context.current().wrap(() -> resume(request));
                 try {
                     gateway.storageThreads()
                             .execute(() -> {
@@ -197,7 +199,7 @@ final class AccessGuard implements ServerInterceptor {
                                 gateway.eventLoop()
                                         .execute(
                                                 objection == null
-                                                        ? goOn
+                                                        ? resume
                                                         : () -> refuse(request, objection));
                             });
                 } catch (RejectedExecutionException e) {
@@ -211,13 +213,13 @@ final class AccessGuard implements ServerInterceptor {
                     return null;
                 } catch (Rejection e) {
                     return e.error().status();
-                } catch (OnDisk | RuntimeException e) {
+                } catch (WouldBlock | RuntimeException e) {
                     LOG.warn("it cannot be found out what a user may do", e);
                     return EtcdError.INTERNAL.status();
                 }
             }
 
-            private void goOn(Q request) {
+            private void resume(Q request) {
                 pass(request);
                 boolean isOver;
                 synchronized (this) {
@@ -262,7 +264,7 @@ final class AccessGuard implements ServerInterceptor {
             };
         }
 
-        /// A stream of watches goes on: only this one is not made.
+        /// Refuses a request. A watch stream stays open, and only the refused watch is not created.
         private void refuse(Q request, Status why) {
             auditRefusal(this, caller.auditName(checkedBy), caller, why);
             if (request instanceof WatchRequest) {
@@ -277,7 +279,7 @@ final class AccessGuard implements ServerInterceptor {
             }
         }
 
-        /// Without a header etcd's clients break down.
+        /// Builds the refusal of a watch. It needs a header, or etcd's clients crash.
         private WatchResponse refusal(Status why) {
             return WatchResponse.newBuilder()
                     .setHeader(headers.now())

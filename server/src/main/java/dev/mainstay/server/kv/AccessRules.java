@@ -38,23 +38,24 @@ import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What one user may ask for, by etcd's rules. Where etcd 3.4 answers anybody, such as for the list
-/// of members, the user must at least have signed on; what is not named here is for root.
+/// Checks one user's permissions for a request, by etcd's rules. Requests that etcd 3.4 serves to
+/// anybody, such as the member list, need at least an authenticated user. Requests not listed here
+/// need root.
 record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
 
     private static final long LEASE_KEYS_BYTES_MAX = 64 << 20;
 
-    /// Finds the keys that hang on a lease.
+    /// Looks up the keys attached to a lease.
     interface LeaseKeys {
 
-        List<Key> of(long lease) throws OnDisk;
+        List<Key> of(long lease) throws WouldBlock;
 
-        /// For a thread that must not wait for a disk.
+        /// Returns a lookup for a thread that must not wait for the disk.
         static LeaseKeys inMemory(Store store) {
             return lease -> {
                 var keys = store.leaseKeysFromMemory(lease, LEASE_KEYS_BYTES_MAX);
                 if (keys == null) {
-                    throw new OnDisk();
+                    throw new WouldBlock();
                 }
                 return keys;
             };
@@ -65,19 +66,20 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
         }
     }
 
-    /// The check must wait for a disk or a name server, and is to be repeated on a storage thread.
-    static final class OnDisk extends Exception {
+    /// Thrown when a check would wait for the disk or for DNS, and must be repeated on a storage
+    /// thread.
+    static final class WouldBlock extends Exception {
 
         private static final long serialVersionUID = 1;
 
-        OnDisk() {
+        WouldBlock() {
             super("on disk", null, false, false);
         }
     }
 
-    /// @param user null for whoever has not signed on
+    /// @param user null for an unauthenticated caller
     static void check(Accounts accounts, @Nullable String user, Object request, LeaseKeys leases)
-            throws Rejection, OnDisk {
+            throws Rejection, WouldBlock {
         if (user == null) {
             throw refusal(null, request);
         }
@@ -87,7 +89,7 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
         }
     }
 
-    /// The words in which etcd refuses the request.
+    /// Returns the error with which etcd refuses this request.
     static Rejection refusal(@Nullable String user, Object request) {
         if (maintains(request)) {
             return new Rejection(
@@ -113,7 +115,7 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
         require(accounts.permits(user, range, type));
     }
 
-    private void check(Object request) throws Rejection, OnDisk {
+    private void check(Object request) throws Rejection, WouldBlock {
         switch (request) {
             case RangeRequest range -> read(range.getKey(), range.getRangeEnd());
             case PutRequest put -> put(put);
@@ -175,12 +177,12 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
         require(Permission.Type.WRITE, KeyRange.only(KvRequests.key(key)));
     }
 
-    private void put(PutRequest put) throws Rejection, OnDisk {
+    private void put(PutRequest put) throws Rejection, WouldBlock {
         write(put.getKey());
         if (put.getPrevKv()) {
             read(put.getKey(), ByteString.EMPTY);
         }
-        // Who may not end the lease may not hang on it either.
+        // Attaching a key to a lease needs the same permission as revoking the lease.
         if (put.getLease() != 0) {
             requireKeysOf(put.getLease(), Permission.Type.WRITE);
         }
@@ -193,7 +195,7 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
         }
     }
 
-    private void txn(TxnRequest txn) throws Rejection, OnDisk {
+    private void txn(TxnRequest txn) throws Rejection, WouldBlock {
         for (var compare : txn.getCompareList()) {
             read(compare.getKey(), compare.getRangeEnd());
         }
@@ -201,7 +203,7 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
         steps(txn.getFailureList());
     }
 
-    private void steps(List<RequestOp> steps) throws Rejection, OnDisk {
+    private void steps(List<RequestOp> steps) throws Rejection, WouldBlock {
         for (var step : steps) {
             switch (step.getRequestCase()) {
                 case REQUEST_RANGE -> check(step.getRequestRange());
@@ -213,7 +215,7 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
         }
     }
 
-    private void requireKeysOf(long lease, Permission.Type type) throws Rejection, OnDisk {
+    private void requireKeysOf(long lease, Permission.Type type) throws Rejection, WouldBlock {
         for (var key : leases.of(lease)) {
             require(type, KeyRange.only(key));
         }

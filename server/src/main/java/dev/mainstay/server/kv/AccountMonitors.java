@@ -6,28 +6,31 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/// Lets users with the role `root` or `monitor` read figures, by a password or a token, once the
-/// [Accounts] are in use.
+/// Admits users with the role `root` or `monitor` to the metrics, by password or token. While auth
+/// is disabled, it admits everybody.
 final class AccountMonitors implements MonitorAccess {
 
     private static final String ROLE = "monitor";
     private static final String BASIC = "Basic ";
     private static final String BEARER = "Bearer ";
 
-    private final AccountStore book;
-    private final PasswordChecks signOns;
+    private final AccountStore accountStore;
+    private final PasswordChecks passwordChecks;
     private final Authenticators authenticators;
 
-    AccountMonitors(AccountStore book, PasswordChecks signOns, Authenticators authenticators) {
-        this.book = book;
-        this.signOns = signOns;
+    AccountMonitors(
+            AccountStore accountStore,
+            PasswordChecks passwordChecks,
+            Authenticators authenticators) {
+        this.accountStore = accountStore;
+        this.passwordChecks = passwordChecks;
         this.authenticators = authenticators;
     }
 
     @Override
     public boolean admit(@Nullable String authorization, @Nullable String operator, String from)
             throws InterruptedException {
-        var accounts = book.now();
+        var accounts = accountStore.now();
         if (!accounts.isOn() || authenticators.isOperator(operator)) {
             return true;
         }
@@ -60,7 +63,7 @@ final class AccountMonitors implements MonitorAccess {
             throw new IllegalArgumentException("not user:password");
         }
         var name = said.substring(0, colon);
-        signOns.check(accounts, name, said.substring(colon + 1), from);
+        passwordChecks.check(accounts, name, said.substring(colon + 1), from);
         return name;
     }
 }

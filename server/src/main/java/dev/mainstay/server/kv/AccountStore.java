@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where the group keeps its [Accounts]: in the replicated setting `auth`, and in SQL's roles. Any
-/// thread.
+/// Reads and changes the [Accounts], which are stored in the replicated setting `auth` and in SQL's
+/// roles. Thread-safe.
 ///
-/// The setting holds a version (1), what the record has, and etcd's own messages for users and
-/// roles, each behind its length.
+/// The setting holds a version (1), the scalar fields of [Accounts], and then the users and the
+/// roles as etcd's own messages, each preceded by its length.
 final class AccountStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccountStore.class);
@@ -41,13 +41,15 @@ final class AccountStore {
     private final SqlUsers sql;
     private final long timeoutNanos;
 
-    /// What was read last; may be lost.
-    private volatile @Nullable Page last;
+    /// The accounts as last read. Any thread writes this; a lost update is harmless.
+    private volatile @Nullable CachedAccounts last;
 
-    /// @param changes of the store's settings before it was read
-    /// @param epoch of SQL's roles
-    /// @param setting as it is stored; empty if it is not
-    private record Page(
+    /// The cached accounts, with the counters that invalidate them.
+    ///
+    /// @param changes the store's count of setting changes before the read
+    /// @param epoch the epoch of SQL's roles
+    /// @param setting the stored bytes; empty if the setting is absent
+    private record CachedAccounts(
             Store store,
             long changes,
             long epoch,
@@ -55,7 +57,7 @@ final class AccountStore {
             MergedAccounts joint,
             Accounts accounts) {}
 
-    /// Makes others out of accounts, or refuses to.
+    /// Computes new accounts from the current ones, or refuses the change.
     interface Change {
         Accounts of(Accounts accounts) throws Rejection;
     }
@@ -66,8 +68,8 @@ final class AccountStore {
         this.timeoutNanos = timeoutNanos;
     }
 
-    /// As this node has them. Costs nothing while nobody needs an account; then only whether they
-    /// are in use is sure to be right.
+    /// Returns this node's accounts. While auth is disabled this skips the check of SQL's roles, so
+    /// only `isOn` is then sure to be current.
     Accounts now() {
         var known = last;
         var store = gateway.store();
@@ -77,28 +79,29 @@ final class AccountStore {
                 && known.store.equals(store)) {
             return known.accounts;
         }
-        return page().accounts;
+        return cached().accounts;
     }
 
-    /// As this node has them, with all that it has applied. Needs no majority.
+    /// Returns the accounts as of this node's applied state. Needs no majority.
     Accounts local() {
-        return page().accounts;
+        return cached().accounts;
     }
 
-    /// Whether TLS or passwords are in use, so that only administrators may administer.
+    /// Returns whether TLS or passwords are in use, in which case administration needs an
+    /// administrator.
     boolean isProtected(Authenticators authenticators) {
-        return authenticators.tls() != null || page().joint.hasPasswords();
+        return authenticators.tls() != null || cached().joint.hasPasswords();
     }
 
     /// The names of SQL's superusers that may log in.
     List<String> superusers() {
-        return page().joint.sql().entrySet().stream()
+        return cached().joint.sql().entrySet().stream()
                 .filter(role -> role.getValue().isSuperuser() && role.getValue().canLogin())
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    private Page page() {
+    private CachedAccounts cached() {
         var store = gateway.store();
         long changes = store.settingChanges();
         var known = last;
@@ -111,7 +114,7 @@ final class AccountStore {
                 var setting = view.setting(SETTING);
                 var joint = new MergedAccounts(decode(setting), sql.in(view));
                 known =
-                        new Page(
+                        new CachedAccounts(
                                 store,
                                 changes,
                                 epoch,
@@ -124,52 +127,54 @@ final class AccountStore {
         return known;
     }
 
-    /// With all that was changed anywhere before this call. Blocks.
+    /// Returns the accounts after a strict read, which includes every earlier change. Blocks.
     Accounts newest() throws Rejection, InterruptedException {
-        return newestPage().accounts;
+        return cachedAfterStrictRead().accounts;
     }
 
-    /// As [#newest], but waits for a majority only so long.
+    /// Like [#newest], with a shorter wait for a majority.
     Accounts newestWithin(Duration patience) throws Rejection, InterruptedException {
-        return newestPage(patience.toNanos()).accounts;
+        return cachedAfterStrictRead(patience.toNanos()).accounts;
     }
 
-    private Page newestPage() throws Rejection, InterruptedException {
-        return newestPage(timeoutNanos);
+    private CachedAccounts cachedAfterStrictRead() throws Rejection, InterruptedException {
+        return cachedAfterStrictRead(timeoutNanos);
     }
 
-    private Page newestPage(long waitNanos) throws Rejection, InterruptedException {
+    private CachedAccounts cachedAfterStrictRead(long waitNanos)
+            throws Rejection, InterruptedException {
         var answer = new ArrayBlockingQueue<Readiness>(1);
         gateway.whenStrict(System.nanoTime() + waitNanos, answer::add);
         var readiness = answer.take();
         if (!(readiness instanceof Readiness.Ready)) {
             throw new Rejection(EtcdError.of(readiness));
         }
-        return page();
+        return cached();
     }
 
     boolean isRole(String user) {
-        return page().joint.sql().containsKey(user);
+        return cached().joint.sql().containsKey(user);
     }
 
-    /// Whether the user's password was valid for a time that is over.
+    /// Returns whether the user's password has expired.
     boolean isExpired(String user, long nowMillis) {
-        var role = page().joint.sql().get(user);
+        var role = cached().joint.sql().get(user);
         return role != null && role.lastMillis() < nowMillis;
     }
 
-    /// Blocks. Two who change at once come one after the other.
+    /// Applies a change by compare-and-set, and retries if another change came first. Blocks.
     void change(Change change) throws Rejection, InterruptedException {
         while (true) {
-            var page = newestPage();
+            var page = cachedAfterStrictRead();
             var after = change.of(page.accounts);
-            if (after.equals(page.accounts) || isWritten(page.setting, page.joint.toStore(after))) {
+            if (after.equals(page.accounts)
+                    || compareAndSet(page.setting, page.joint.toStore(after))) {
                 return;
             }
         }
     }
 
-    /// The accounts with a key that signs tokens; the first call makes the key. Blocks.
+    /// Returns the accounts with a key for signing tokens, which the first call creates. Blocks.
     Accounts withTokenKey() throws Rejection, InterruptedException {
         if (local().tokenKey().isEmpty()) {
             change(accounts -> accounts.withTokenKey(AuthTokens.newKey()));
@@ -177,11 +182,11 @@ final class AccountStore {
         return local();
     }
 
-    /// Makes the key for tokens as soon as there is a password: when the first user signs on, there
-    /// may be no majority. To be called now and then, on a thread that may block.
+    /// Creates the token key as soon as any password exists, since there may be no majority at the
+    /// first login. Call this periodically, on a thread that may block.
     void prepareTokenKey() throws InterruptedException {
         try {
-            if (page().joint.hasPasswords()) {
+            if (cached().joint.hasPasswords()) {
                 var _ = withTokenKey();
             }
         } catch (Rejection e) {
@@ -189,10 +194,10 @@ final class AccountStore {
         }
     }
 
-    /// Makes SQL know all users, those of earlier releases too. To be called now and then by the
-    /// leader, on a thread that may block.
-    void complete() throws InterruptedException {
-        var joint = page().joint;
+    /// Creates SQL roles for users that have none, including users from earlier releases. The
+    /// leader calls this periodically, on a thread that may block.
+    void createMissingRoles() throws InterruptedException {
+        var joint = cached().joint;
         if (!joint.isIncomplete()) {
             return;
         }
@@ -203,15 +208,16 @@ final class AccountStore {
                     sql.create(name, user.getValue().getPassword().toStringUtf8());
                 }
             }
-            var known = newestPage();
-            var _ = isWritten(known.setting, known.joint.complete());
+            var known = cachedAfterStrictRead();
+            var _ = compareAndSet(known.setting, known.joint.complete());
         } catch (SqlUsers.Refused | Rejection e) {
             LOG.debug("SQL hears of new users later: {}", e.getMessage());
         }
     }
 
-    /// False if others were faster.
-    private boolean isWritten(byte[] before, Accounts after)
+    /// Stores the accounts if the setting still equals `before`. Returns false if another change
+    /// came first.
+    private boolean compareAndSet(byte[] before, Accounts after)
             throws Rejection, InterruptedException {
         var answer = new ArrayBlockingQueue<Outcome>(1);
         var command =

@@ -13,12 +13,12 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// etcd's users and roles. Immutable: each change makes others, or is refused in etcd's words.
+/// etcd's users and roles. Immutable: each change returns a new instance, or throws etcd's error.
 ///
-/// @param isOn whether anybody is asked who he is
+/// @param isOn whether auth is enabled
 /// @param revision grows with each change
-/// @param tokenKey signs the tokens of those who have signed on
-/// @param users with what [dev.mainstay.sql.access.ScramSecret] stores as their passwords
+/// @param tokenKey the key that signs tokens
+/// @param users their passwords are stored as [dev.mainstay.sql.access.ScramSecret]s
 record Accounts(
         boolean isOn,
         long revision,
@@ -26,7 +26,7 @@ record Accounts(
         NavigableMap<String, User> users,
         NavigableMap<String, Role> roles) {
 
-    /// Who may do everything, both as a user and as a role.
+    /// The name of the user and of the role that may do everything.
     static final String ROOT = "root";
 
     static final Accounts NONE =
@@ -117,7 +117,7 @@ record Accounts(
         return isOn ? this : new Accounts(true, revision, newKey, users, roles);
     }
 
-    /// Keeps a key that is there already.
+    /// Sets the token key, unless there is one already.
     Accounts withTokenKey(ByteString key) {
         return tokenKey.isEmpty() ? new Accounts(isOn, revision, key, users, roles) : this;
     }
@@ -156,7 +156,7 @@ record Accounts(
         return new Accounts(isOn, revision + 1, tokenKey, changed, roles);
     }
 
-    /// What cannot be done without while accounts are in use.
+    /// Refuses to remove the root user or the root role while auth is enabled.
     private void requireDispensable(boolean isRoot) throws Rejection {
         if (isOn && isRoot) {
             throw new Rejection(EtcdError.INVALID_AUTH_CHANGE);

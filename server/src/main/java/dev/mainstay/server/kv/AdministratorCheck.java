@@ -5,24 +5,26 @@ import dev.mainstay.client.proto.AuthUserGetRequest;
 import dev.mainstay.client.proto.ChangeMembersRequest;
 import dev.mainstay.client.proto.NewMember;
 import dev.mainstay.server.gateway.Gateway;
-import dev.mainstay.server.kv.AccessRules.OnDisk;
+import dev.mainstay.server.kv.AccessRules.WouldBlock;
 import dev.mainstay.server.security.Authenticators;
 
-/// Decides who may make the calls that need [Privilege#ADMINISTRATOR]. It asks only this node's own
+/// Decides who may make the calls that need [Privilege#ADMINISTRATOR]. It reads only this node's
 /// state, so it needs no majority.
 ///
-/// In a cluster with neither TLS nor passwords everybody may. Otherwise the administrators are
-/// root, users with the role root, and SQL's superusers. Before `auth enable` a caller on this
-/// machine who gives no name counts too, if SQL would let that caller in as a superuser anyway: the
-/// first password has to be set by somebody.
-record AdministratorCheck(AccountStore book, Gateway gateway, Authenticators doorkeeper) {
+/// In a cluster with neither TLS nor passwords, everybody may. Otherwise the administrators are
+/// root, users with the role root, and SQL's superusers. Before `auth enable`, an anonymous caller
+/// on this machine also counts if SQL would trust it as a superuser, because somebody has to set
+/// the first password.
+record AdministratorCheck(
+        AccountStore accountStore, Gateway gateway, Authenticators authenticators) {
 
     /// @param mayBlock false on the event loop
-    /// @throws OnDisk if the check must be repeated on a thread that may block
+    /// @throws WouldBlock if the check must be repeated on a thread that may block
     void require(Accounts accounts, Caller caller, Object request, boolean mayBlock)
-            throws Rejection, OnDisk {
+            throws Rejection, WouldBlock {
 
-        if (!accounts.isOn() && (!book.isProtected(doorkeeper) || isJoining(caller, request))) {
+        if (!accounts.isOn()
+                && (!accountStore.isProtected(authenticators) || isJoining(caller, request))) {
             return;
         }
         var user = caller.user(accounts);
@@ -44,7 +46,8 @@ record AdministratorCheck(AccountStore book, Gateway gateway, Authenticators doo
         boolean isByPassword = caller.token() != null && !caller.isOperator();
         return accounts.isRoot(user)
                 || (!isByPassword
-                        && (user.equals(Accounts.ROOT) || book.superusers().contains(user)));
+                        && (user.equals(Accounts.ROOT)
+                                || accountStore.superusers().contains(user)));
     }
 
     private static boolean isAboutSelf(Accounts accounts, String user, Object request) {
@@ -56,27 +59,27 @@ record AdministratorCheck(AccountStore book, Gateway gateway, Authenticators doo
         };
     }
 
-    private boolean isTrustedBySql(Caller caller, boolean mayBlock) throws OnDisk {
+    private boolean isTrustedBySql(Caller caller, boolean mayBlock) throws WouldBlock {
         var origin = caller.origin();
         var from = origin.address();
         if (from == null || !from.isLoopbackAddress() || origin.shown() != null) {
             return false;
         }
-        if (doorkeeper.hbaFile() != null && !mayBlock) {
-            throw new OnDisk();
+        if (authenticators.hbaFile() != null && !mayBlock) {
+            throw new WouldBlock();
         }
-        return book.superusers().stream()
-                .anyMatch(user -> doorkeeper.isTrustedBySql(user, from, origin.isEncrypted()));
+        return accountStore.superusers().stream()
+                .anyMatch(user -> authenticators.isTrustedBySql(user, from, origin.isEncrypted()));
     }
 
-    /// A new node adds itself. It has a node's certificate, or, where nodes show none, an
-    /// administrator has announced it.
+    /// Returns whether the request is a new node adding itself. The node must present a node
+    /// certificate or, where nodes use none, have been announced by an administrator.
     private boolean isJoining(Caller caller, Object request) {
         return request instanceof ChangeMembersRequest change
                 && change.hasAdd()
                 && change.getRemove().isEmpty()
-                && (doorkeeper.mayBeMember(caller.origin().shown())
-                        || (!doorkeeper.checksMembers() && isAnnounced(change.getAdd())));
+                && (authenticators.mayBeMember(caller.origin().shown())
+                        || (!authenticators.checksMembers() && isAnnounced(change.getAdd())));
     }
 
     private boolean isAnnounced(NewMember member) {

@@ -42,23 +42,26 @@ import dev.mainstay.sql.access.ScramSecret;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Supplier;
 
-/// etcd's Auth service: changes and shows the [Accounts], and signs users on. Whether the caller
-/// may, [AccessGuard] has looked before.
+/// etcd's Auth service: shows and changes the [Accounts], and authenticates users. [AccessGuard]
+/// has already checked the caller's permission.
 ///
-/// Called on the event loop; works on threads of its own.
+/// It is called on the event loop, and does its work on virtual threads.
 final class AuthService extends AuthGrpc.AuthImplBase {
 
     private final ResponseHeaders headers;
-    private final AccountStore book;
+    private final AccountStore accountStore;
     private final UserChanges users;
-    private final PasswordChecks signOns;
+    private final PasswordChecks passwordChecks;
 
     AuthService(
-            ResponseHeaders headers, AccountStore book, UserChanges users, PasswordChecks signOns) {
+            ResponseHeaders headers,
+            AccountStore accountStore,
+            UserChanges users,
+            PasswordChecks passwordChecks) {
         this.headers = headers;
-        this.book = book;
+        this.accountStore = accountStore;
         this.users = users;
-        this.signOns = signOns;
+        this.passwordChecks = passwordChecks;
     }
 
     private <A> void change(
@@ -66,7 +69,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         WaitingCall.start(
                 observer,
                 () -> {
-                    book.change(change);
+                    accountStore.change(change);
                     return answer.get();
                 });
     }
@@ -93,7 +96,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         WaitingCall.start(
                 observer,
                 () -> {
-                    var accounts = book.newest();
+                    var accounts = accountStore.newest();
                     return AuthStatusResponse.newBuilder()
                             .setHeader(headers.now())
                             .setEnabled(accounts.isOn())
@@ -109,7 +112,9 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         WaitingCall.start(
                 observer,
                 () -> {
-                    var token = signOns.signOn(request.getName(), request.getPassword(), from);
+                    var token =
+                            passwordChecks.authenticate(
+                                    request.getName(), request.getPassword(), from);
                     return AuthenticateResponse.newBuilder()
                             .setHeader(headers.now())
                             .setToken(token)
@@ -117,7 +122,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                 });
     }
 
-    /// What is stored of a password.
+    /// Returns the SCRAM secret that is stored for a password.
     private static String secret(String password) {
         return ScramSecret.of(password).text();
     }
@@ -145,7 +150,11 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                 observer,
                 () ->
                         AuthUserGetResponse.newBuilder()
-                                .addAllRoles(book.newest().user(request.getName()).getRolesList())
+                                .addAllRoles(
+                                        accountStore
+                                                .newest()
+                                                .user(request.getName())
+                                                .getRolesList())
                                 .setHeader(headers.now())
                                 .build());
     }
@@ -157,7 +166,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                 observer,
                 () ->
                         AuthUserListResponse.newBuilder()
-                                .addAllUsers(book.newest().users().keySet())
+                                .addAllUsers(accountStore.newest().users().keySet())
                                 .setHeader(headers.now())
                                 .build());
     }
@@ -219,7 +228,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         WaitingCall.start(
                 observer,
                 () -> {
-                    var role = book.newest().role(request.getRole());
+                    var role = accountStore.newest().role(request.getRole());
                     return AuthRoleGetResponse.newBuilder()
                             .addAllPerm(role.getKeyPermissionList())
                             .setHeader(headers.now())
@@ -234,7 +243,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                 observer,
                 () ->
                         AuthRoleListResponse.newBuilder()
-                                .addAllRoles(book.newest().roles().keySet())
+                                .addAllRoles(accountStore.newest().roles().keySet())
                                 .setHeader(headers.now())
                                 .build());
     }

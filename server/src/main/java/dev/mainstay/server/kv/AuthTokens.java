@@ -10,8 +10,8 @@ import java.util.Base64;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Tokens for those who have signed on: name, end and signature, so that every node knows them
-/// without having given them. They end with the password that they were given for.
+/// Issues and verifies auth tokens. A token holds the user name, an expiry time and a signature, so
+/// any node can verify it. A password change invalidates the user's tokens.
 final class AuthTokens {
 
     private static final long LIFE_MILLIS = Duration.ofDays(1).toMillis();
@@ -26,28 +26,29 @@ final class AuthTokens {
         return ByteString.copyFrom(key);
     }
 
-    static String give(Accounts accounts, String user, long nowMillis) throws Rejection {
+    static String issue(Accounts accounts, String user, long nowMillis) throws Rejection {
         var name =
                 Base64.getUrlEncoder()
                         .withoutPadding()
                         .encodeToString(user.getBytes(StandardCharsets.UTF_8));
-        var said = name + "." + Long.toHexString(nowMillis + LIFE_MILLIS);
-        return said + "." + signature(accounts, user, said);
+        var payload = name + "." + Long.toHexString(nowMillis + LIFE_MILLIS);
+        return payload + "." + signature(accounts, user, payload);
     }
 
-    private static String signature(Accounts accounts, String user, String said) throws Rejection {
+    private static String signature(Accounts accounts, String user, String payload)
+            throws Rejection {
         try {
             var mac = Mac.getInstance(MAC);
             mac.init(new SecretKeySpec(accounts.tokenKey().toByteArray(), MAC));
             mac.update(accounts.user(user).getPassword().asReadOnlyByteBuffer());
-            var made = mac.doFinal(said.getBytes(StandardCharsets.UTF_8));
+            var made = mac.doFinal(payload.getBytes(StandardCharsets.UTF_8));
             return Base64.getUrlEncoder().withoutPadding().encodeToString(made);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    /// Whose token it is.
+    /// Verifies a token and returns its user.
     static String user(Accounts accounts, String token, long nowMillis) throws Rejection {
         var parts = token.split("\\.", -1);
         if (parts.length != 3) {
@@ -64,7 +65,7 @@ final class AuthTokens {
                 return name;
             }
         } catch (Rejection | IllegalArgumentException e) {
-            // No such user, or nothing that was ever given.
+            // The user does not exist, or the token is malformed.
         }
         throw new Rejection(EtcdError.INVALID_TOKEN);
     }

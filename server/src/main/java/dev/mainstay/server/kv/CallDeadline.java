@@ -4,14 +4,14 @@ import dev.mainstay.server.gateway.Readiness;
 import io.grpc.Context;
 import java.util.concurrent.TimeUnit;
 
-/// Until when a call may take: as long as its client waits, and never longer than the server's own
-/// limit.
+/// The deadline of a call: the client's deadline or the server's own limit, whichever is earlier.
 ///
 /// @param deadline a value of [System#nanoTime]
-/// @param isClients whether it is the client that waits no longer
+/// @param isClients whether the client's deadline is the earlier one
 record CallDeadline(long deadline, boolean isClients) {
 
-    /// Of the call that this thread is just serving, if it serves one.
+    /// Returns the deadline of the call that this thread is serving, or the server's limit outside
+    /// a call.
     static CallDeadline ofCall(long ownNanos) {
         var clients = Context.current().getDeadline();
         if (clients != null) {
@@ -23,8 +23,8 @@ record CallDeadline(long deadline, boolean isClients) {
         return new CallDeadline(System.nanoTime() + ownNanos, false);
     }
 
-    /// Why a read was not possible in this time. If the client's own deadline has passed, etcd
-    /// answers in the client library's words.
+    /// Returns the error for a read that was not ready in time. If the client's own deadline has
+    /// passed, etcd uses the client library's message.
     EtcdError error(Readiness notReady) {
         return isClients ? EtcdError.DEADLINE_EXCEEDED : EtcdError.of(notReady);
     }

@@ -8,12 +8,15 @@ import io.grpc.Attributes;
 import io.grpc.Metadata;
 import org.jspecify.annotations.Nullable;
 
-/// The credentials that came with one call.
+/// The credentials of one call.
 ///
-/// @param token what signing on with a password gave; null without
-/// @param isOperator whether the caller has proven to read this node's data directory
+/// @param token the token from a password login, or null
+/// @param isOperator whether the caller has proved that it can read this node's data directory
 record Caller(
-        Authenticators doorkeeper, CallOrigin origin, @Nullable String token, boolean isOperator) {
+        Authenticators authenticators,
+        CallOrigin origin,
+        @Nullable String token,
+        boolean isOperator) {
 
     private static final Metadata.Key<String> TOKEN =
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -31,8 +34,8 @@ record Caller(
                 authenticators.isOperator(headers.get(OPERATOR)));
     }
 
-    /// The user whose permissions count; null if the caller gives no name. Operators and members
-    /// are root. A token counts before a certificate.
+    /// Returns the user whose permissions apply, or null for an anonymous caller. Operators and
+    /// members are root. A token takes precedence over a certificate.
     @Nullable String user(Accounts accounts) throws Rejection {
         if (isOperator) {
             return Accounts.ROOT;
@@ -41,10 +44,11 @@ record Caller(
             return AuthTokens.user(accounts, token, System.currentTimeMillis());
         }
         var shown = origin.shown();
-        return doorkeeper.isMember(shown) ? Accounts.ROOT : Tls.commonName(shown);
+        return authenticators.isMember(shown) ? Accounts.ROOT : Tls.commonName(shown);
     }
 
-    /// The name for the audit: as [#user], but a member goes by the name in its certificate.
+    /// Returns the name for the audit log. Unlike [#user], this shows a member under its
+    /// certificate's name.
     @Nullable String auditName(Accounts accounts) {
         try {
             return isOperator || token != null ? user(accounts) : Tls.commonName(origin.shown());

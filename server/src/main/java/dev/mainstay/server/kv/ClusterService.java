@@ -18,9 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// etcd's Cluster service over [Members].
+/// etcd's Cluster service, on top of [Members].
 ///
-/// Lists are answered on the event loop; a change waits on a virtual thread of its own.
+/// Lists are read on a storage thread. Each change waits on its own virtual thread.
 final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     private final boolean isEncrypted;
@@ -29,7 +29,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final KvReads reads;
     private final Duration timeout;
 
-    /// @param isEncrypted whether members are to be called by TLS
+    /// @param isEncrypted whether members are reached over TLS
     ClusterService(
             Members members,
             ResponseHeaders headers,
@@ -45,7 +45,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> observer) {
-        // Members that are announced are read from the store, and so maybe from disk.
+        // Announced members are read from the store, and so possibly from disk.
         reads.onView(
                 !request.getLinearizable(),
                 UnaryReply.to(observer),
@@ -129,7 +129,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         return members.list().stream().anyMatch(m -> m.number() == number && m.isReplica());
     }
 
-    /// As etcd does. SQL sets no limit to replicas.
+    /// Allows only one learner, as etcd does. Replicas added through SQL are not limited.
     private void refuseSecondLearner() throws Rejection {
         if (members.list().stream().anyMatch(Members.MemberView::isReplica)) {
             throw new Rejection(EtcdError.TOO_MANY_LEARNERS);
@@ -151,7 +151,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         return false;
     }
 
-    /// @param except the member whose own URLs these may be, 0 for none
+    /// Refuses peer URLs that belong to a member other than `except`, which is 0 for none.
     private void refuseKnown(List<String> urls, long except) throws Rejection {
         for (var member : members.list()) {
             if (member.number() != except && member.peerUrls().stream().anyMatch(urls::contains)) {
@@ -168,7 +168,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         return list;
     }
 
-    /// What etcd's clients are to call. Announced members have URLs of their own.
+    /// Returns a member's URLs with the scheme that clients must use. Announced members keep the
+    /// URLs that they were given.
     private List<String> shown(Members.MemberView view, List<String> urls) {
         return isEncrypted && view.member() != null
                 ? urls.stream().map(url -> url.replaceFirst("^http:", "https:")).toList()

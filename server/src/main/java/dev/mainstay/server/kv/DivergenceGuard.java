@@ -8,8 +8,8 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import java.util.regex.Pattern;
 
-/// Sends clients to other members while this one holds something else than they do. What tells an
-/// operator how the members stand, or changes them, is still answered.
+/// Refuses client calls while this member's state has diverged, so that clients move to other
+/// members. Calls that show or change the cluster's status are still served.
 final class DivergenceGuard implements ServerInterceptor {
 
     private static final Status REFUSAL =
@@ -29,8 +29,8 @@ final class DivergenceGuard implements ServerInterceptor {
         this.gateway = gateway;
     }
 
-    /// To be called now and then.
-    void look() {
+    /// Ends all open streams if this member has diverged. Call this periodically.
+    void endStreamsIfDiverged() {
         if (gateway.isDiverged()) {
             streams.end(REFUSAL, gateway.eventLoop());
         }

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The rule that one path through a transaction writes no key twice: put and put, or put and
-/// delete, of the same key are refused; delete and delete are fine, and so are the two branches of
-/// one nested transaction, of which only one can run.
+/// Enforces etcd's rule that no path through a transaction writes a key twice. Two puts of a key,
+/// or a put and a delete, are refused. Two deletes are allowed, and so are writes in the two
+/// branches of one nested transaction, since only one branch runs.
 ///
 /// Confined to the thread that checks one request.
 final class DuplicateKeyCheck {
 
     private final TreeSet<Key> puts = new TreeSet<>();
 
-    /// By their first key; none touches another. A request holds a hundred thousand of them, and is
-    /// checked on the event loop.
+    /// The deleted ranges by start key, merged so that none touches another. A request may hold a
+    /// hundred thousand, and is checked on the event loop.
     private final TreeMap<Key, KeyRange> deletes = new TreeMap<>();
 
     private DuplicateKeyCheck() {}
@@ -78,13 +78,13 @@ final class DuplicateKeyCheck {
         return range.to() == null || range.to().compareTo(key) >= 0;
     }
 
-    /// Of two that touch; `first` begins first.
+    /// Merges two touching ranges, of which `first` starts first.
     private static KeyRange union(KeyRange first, KeyRange second) {
         boolean isSecondsEnd = second.to() == null || !reaches(first, second.to());
         return new KeyRange(first.from(), isSecondsEnd ? second.to() : first.to());
     }
 
-    /// Both branches are held against what came before, but not against each other.
+    /// Checks both branches against the earlier operations, but not against each other.
     private void add(DuplicateKeyCheck success, DuplicateKeyCheck failure) throws Rejection {
         refuseOverlap(success);
         refuseOverlap(failure);

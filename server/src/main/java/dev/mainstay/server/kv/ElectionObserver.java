@@ -11,11 +11,12 @@ import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// One client that watches an election: hears of each leader and of all that it proclaims.
+/// Serves one Observe call: sends the client each leader of an election and every value that the
+/// leader proclaims.
 ///
-/// Runs on a virtual thread of its own, which is interrupted when the client gives up, waits while
-/// it does not read, and is woken by changes of the leader's key alone, or of any contender's while
-/// nobody leads. What changed is read from the feed then, so that nothing piles up here.
+/// It runs on its own virtual thread, which is interrupted when the client cancels and waits while
+/// the client does not read. Only changes of the leader's key wake it, or of any contender's key
+/// while there is no leader. It then reads the changes from the feed, so nothing is buffered here.
 final class ElectionObserver implements KeyChanges.Listener {
 
     private static final long BATCH_BYTES_MAX = 1 << 20;
@@ -32,22 +33,22 @@ final class ElectionObserver implements KeyChanges.Listener {
     /// Released whenever the client can take more.
     private final Semaphore room = new Semaphore(0);
 
-    /// Guarded by `news`: the revisions of the first and the last change that was not looked at, or
-    /// 0.
+    /// The revisions of the first and the last unprocessed change; the first is 0 if there is none.
+    /// Guarded by `news`.
     private long firstNews;
 
     private long lastNews;
 
     private volatile boolean isLost; // volatile: set by the follower of the feed
 
-    /// Whose changes wake this.
+    /// The keys whose changes wake this observer.
     private @Nullable KeyRange watched;
 
     /// The leader's key, or null while there is none.
     private @Nullable Key leader;
 
-    /// The client has heard of everything up to this revision.
-    private long told;
+    /// The client has been sent everything up to this revision.
+    private long sentRevision;
 
     private boolean isEnded;
 
@@ -77,10 +78,10 @@ final class ElectionObserver implements KeyChanges.Listener {
         try {
             recipes.awaitStrict();
             while (true) {
-                lookForLeader();
+                findLeader();
                 boolean isOver = false;
                 while (!isOver) {
-                    isOver = hear();
+                    isOver = forwardChanges();
                 }
             }
         } catch (Rejection e) {
@@ -124,18 +125,18 @@ final class ElectionObserver implements KeyChanges.Listener {
         watched = range;
     }
 
-    /// Tells who leads now, if anyone does.
-    private void lookForLeader() throws InterruptedException {
+    /// Finds the current leader, if any, and sends it to the client.
+    private void findLeader() throws InterruptedException {
         watch(contenders);
         KvAnswer.Found first;
         try (var view = gateway.store().openReadView()) {
             first = LockRecipes.first(view, contenders);
-            told = view.position().revision();
+            sentRevision = view.position().revision();
         }
         leader = null;
         if (first != null) {
             follow(first.key());
-            tell(first, told);
+            send(first, sentRevision);
         }
     }
 
@@ -144,8 +145,8 @@ final class ElectionObserver implements KeyChanges.Listener {
         watch(KeyRange.only(newLeader));
     }
 
-    /// Waits for changes, and tells of them; true when the leader's key was deleted.
-    private boolean hear() throws CompactedException, InterruptedException, Rejection {
+    /// Waits for changes and sends them. Returns true when the leader's key was deleted.
+    private boolean forwardChanges() throws CompactedException, InterruptedException, Rejection {
         news.acquire();
         news.drainPermits();
         if (isLost) {
@@ -158,14 +159,15 @@ final class ElectionObserver implements KeyChanges.Listener {
             to = lastNews;
             firstNews = 0;
         }
-        return from != 0 && to > told && pass(Math.max(from, told + 1), to);
+        return from != 0 && to > sentRevision && pass(Math.max(from, sentRevision + 1), to);
     }
 
     private boolean pass(long from, long to) throws CompactedException, InterruptedException {
         try (var cursor = gateway.feed().open(from)) {
-            while (told < to) {
+            while (sentRevision < to) {
                 var batch = cursor.next(BATCH_BYTES_MAX);
-                assert !batch.isEmpty() : "nothing at " + cursor.at() + ", though told of " + to;
+                assert !batch.isEmpty()
+                        : "nothing at " + cursor.nextRevision() + ", though told of " + to;
                 for (var revised : batch) {
                     for (var change : revised.changes()) {
                         if (isOver(change)) {
@@ -173,7 +175,7 @@ final class ElectionObserver implements KeyChanges.Listener {
                         }
                     }
                 }
-                told = cursor.at() - 1;
+                sentRevision = cursor.nextRevision() - 1;
             }
         }
         return false;
@@ -188,12 +190,12 @@ final class ElectionObserver implements KeyChanges.Listener {
             follow(change.key());
         }
         if (change.key().equals(leader)) {
-            tell(new KvAnswer.Found(change.key(), now), now.modRevision());
+            send(new KvAnswer.Found(change.key(), now), now.modRevision());
         }
         return false;
     }
 
-    private void tell(KvAnswer.Found found, long revision) throws InterruptedException {
+    private void send(KvAnswer.Found found, long revision) throws InterruptedException {
         while (!call.isReady()) {
             room.acquire();
         }
@@ -202,7 +204,7 @@ final class ElectionObserver implements KeyChanges.Listener {
                         .setHeader(headers.at(revision))
                         .setKv(KvResponses.keyValue(found))
                         .build();
-        isEnded = !UnaryReply.sends(call, news);
+        isEnded = !UnaryReply.trySend(call, news);
         if (isEnded) {
             throw new InterruptedException("the call was ended");
         }

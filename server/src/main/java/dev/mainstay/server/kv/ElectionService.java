@@ -64,13 +64,13 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 .build();
     }
 
-    /// Returns when the candidate leads. A candidate that gives up leaves the queue, or those
-    /// behind it would wait for it.
+    /// Waits until the candidate leads. A candidate that gives up leaves the queue, or the
+    /// candidates behind it would wait for it.
     private long awaitTurn(CampaignRequest request, Key key, byte[] value, long lease)
             throws Rejection, InterruptedException {
         boolean leads = false;
         try {
-            long created = say(key, value, lease);
+            long created = updateValue(key, value, lease);
             var own = recipes.awaitTurn(LockRecipes.contenders(request.getName()), key);
             if (own == null || own.version().createRevision() != created) {
                 throw new Rejection(EtcdError.ELECTION_NOT_LEADER);
@@ -84,8 +84,9 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         }
     }
 
-    /// A candidate that comes back may have another value to tell than the first time.
-    private long say(Key key, byte[] value, long lease) throws Rejection {
+    /// Updates the candidate's value, which may differ from that of its earlier campaign, and
+    /// returns the key's create revision.
+    private long updateValue(Key key, byte[] value, long lease) throws Rejection {
         var own = recipes.find(key);
         if (own == null) {
             throw new Rejection(EtcdError.ELECTION_NOT_LEADER);

@@ -7,7 +7,7 @@ import dev.mainstay.statemachine.command.Verdict;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
-/// Everything that this API refuses, with etcd's own codes and texts: clients compare both.
+/// The errors of this API, with etcd's own codes and messages, because clients compare both.
 enum EtcdError {
     EMPTY_KEY(Status.Code.INVALID_ARGUMENT, "etcdserver: key is not provided"),
     KEY_NOT_FOUND(Status.Code.INVALID_ARGUMENT, "etcdserver: key not found"),
@@ -15,7 +15,7 @@ enum EtcdError {
     LEASE_PROVIDED(Status.Code.INVALID_ARGUMENT, "etcdserver: lease is provided"),
     TOO_MANY_OPS(Status.Code.INVALID_ARGUMENT, "etcdserver: too many operations in txn request"),
     DUPLICATE_KEY(Status.Code.INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request"),
-    /// Ours: etcd takes an unknown comparison for one that holds.
+    /// Our own error: etcd treats an unknown comparison as true.
     INVALID_COMPARE(Status.Code.INVALID_ARGUMENT, "etcdserver: invalid compare option"),
     REQUEST_TOO_LARGE(Status.Code.INVALID_ARGUMENT, "etcdserver: request is too large"),
     BAD_MEMBER_URLS(Status.Code.INVALID_ARGUMENT, "etcdserver: given member URLs are invalid"),
@@ -32,11 +32,11 @@ enum EtcdError {
 
     NO_SPACE(Status.Code.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"),
     TOO_MANY_REQUESTS(Status.Code.RESOURCE_EXHAUSTED, "etcdserver: too many requests"),
-    /// gRPC's words for an answer above its limit; etcd has none of its own.
+    /// gRPC's message for an oversized response; etcd has none of its own.
     ANSWER_TOO_LARGE(
             Status.Code.RESOURCE_EXHAUSTED,
             "grpc: trying to send message larger than max: ask for parts of it, with a limit"),
-    /// Ours: etcd sends whatever it has deleted.
+    /// Our own error: etcd returns previous values of any size.
     TOO_MUCH_TO_DELETE(
             Status.Code.RESOURCE_EXHAUSTED,
             "etcdserver: nothing was deleted: the previous values are too large for one answer:"
@@ -65,7 +65,7 @@ enum EtcdError {
             Status.Code.FAILED_PRECONDITION, "etcdserver: permission is not granted to the role"),
     AUTH_NOT_ENABLED(Status.Code.FAILED_PRECONDITION, "etcdserver: authentication is not enabled"),
 
-    /// Ours: etcd has no superusers beside its own.
+    /// Our own errors, this and the next: etcd has no SQL roles.
     SQL_SUPERUSER(
             Status.Code.FAILED_PRECONDITION,
             "etcdserver: this is a superuser of SQL, who is changed there: ALTER ROLE"),
@@ -80,7 +80,7 @@ enum EtcdError {
             "etcdserver: permission denied: this needs an administrator, such as a superuser of SQL"
                     + " (--user) or a certificate for root"),
     INVALID_TOKEN(Status.Code.UNAUTHENTICATED, "etcdserver: invalid auth token"),
-    // Its maintenance calls have plain Go errors for the same.
+    // etcd's maintenance calls report these auth failures as plain Go errors.
     NOBODY_MAINTAINS(Status.Code.UNKNOWN, "auth: user name is empty"),
     MAINTENANCE_DENIED(Status.Code.UNKNOWN, "auth: permission denied"),
     NO_PASSWORD_USER(
@@ -115,7 +115,8 @@ enum EtcdError {
             Status.Code.UNIMPLEMENTED,
             "unknown method Downgrade for service etcdserverpb.Maintenance"),
 
-    /// Ours. No code says "done", and this one at least does not say "not done".
+    /// Our own error. No gRPC code means "applied", and UNKNOWN at least does not mean "not
+    /// applied".
     DONE_AND_TOO_LARGE(
             Status.Code.UNKNOWN,
             "etcdserver: the request was carried out, but what it found is too large for one"
@@ -146,8 +147,8 @@ enum EtcdError {
         return status().asRuntimeException();
     }
 
-    /// A write that this member did not see applied. Where nothing can have happened, the text says
-    /// so; all others are etcd's words for "unknown".
+    /// Returns the error for a write that this member did not see applied. An unknown result always
+    /// maps to one of etcd's timeout errors, which mean that the write may have happened.
     static EtcdError of(ProposalFailure lost) {
         return switch (lost) {
             case ProposalFailure.Refused(var reason, _) -> refused(reason);
@@ -188,7 +189,7 @@ enum EtcdError {
         };
     }
 
-    /// A read that may not run here now.
+    /// Returns the error for a read that this member cannot serve now.
     static EtcdError of(Readiness notReady) {
         return switch (notReady) {
             case Readiness.NoLeader _ -> NO_LEADER;

@@ -10,21 +10,21 @@ import io.grpc.ServerServiceDefinition;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The etcd API of one node, all services but Watch, ready to be registered with a gRPC server that
-/// runs calls on its event loop (`directExecutor`).
+/// Assembles a node's etcd services, all but Watch, with their interceptors. The gRPC server must
+/// run their calls on its event loop (`directExecutor`).
 public final class EtcdServices {
 
     /// What a gRPC message may hold beyond the largest request, as in etcd.
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 
-    private final AccountStore book;
+    private final AccountStore accountStore;
     private final AccessGuard access;
     private final AccountMonitors monitors;
     private final ResponseBudget answers = new ResponseBudget();
     private final Gateway gateway;
     private final LeaderRequired leaderRequired;
     private final LearnerLimits learnerLimits;
-    private final DivergenceGuard deviation;
+    private final DivergenceGuard divergence;
     private final MinimumLsn minimumLsn;
     private final NodeConfig.Limits limits;
     private final List<BindableService> services;
@@ -37,14 +37,14 @@ public final class EtcdServices {
             Authenticators authenticators) {
         this.leaderRequired = new LeaderRequired(gateway);
         this.learnerLimits = new LearnerLimits(gateway);
-        this.deviation = new DivergenceGuard(gateway);
+        this.divergence = new DivergenceGuard(gateway);
         this.minimumLsn = new MinimumLsn(gateway, limits.requestTimeout().toNanos());
         this.limits = limits;
         this.gateway = gateway;
-        this.book = new AccountStore(gateway, sql, limits.requestTimeout().toNanos());
-        var signOns = new PasswordChecks(book, authenticators.throttle());
-        this.access = new AccessGuard(book, gateway, authenticators);
-        this.monitors = new AccountMonitors(book, signOns, authenticators);
+        this.accountStore = new AccountStore(gateway, sql, limits.requestTimeout().toNanos());
+        var passwordChecks = new PasswordChecks(accountStore, authenticators.throttle());
+        this.access = new AccessGuard(accountStore, gateway, authenticators);
+        this.monitors = new AccountMonitors(accountStore, passwordChecks, authenticators);
         this.services =
                 services(
                         gateway,
@@ -52,9 +52,9 @@ public final class EtcdServices {
                         snapshots,
                         new AuthService(
                                 new ResponseHeaders(gateway),
-                                book,
-                                new UserChanges(book, sql),
-                                signOns),
+                                accountStore,
+                                new UserChanges(accountStore, sql),
+                                passwordChecks),
                         authenticators.tls() != null);
     }
 
@@ -89,63 +89,65 @@ public final class EtcdServices {
         return definitions;
     }
 
-    /// `service` with the checks that come before every call: for Watch, which is made elsewhere.
+    /// Wraps a service in the checks that precede every call. Public for Watch, which is created
+    /// elsewhere.
     public ServerServiceDefinition guarded(BindableService service) {
-        // Behind the limit, which looks at bytes.
+        // These run after the size limit, which works on the raw bytes.
         var checked = ServerInterceptors.intercept(service.bindService(), learnerLimits, access);
-        var limited = new MessageLimit(messageBytesMax()).before(checked);
+        var limited = new MessageLimit(messageBytesMax()).wrap(checked);
         return ServerInterceptors.intercept(
-                limited, leaderRequired, deviation, answers, minimumLsn);
+                limited, leaderRequired, divergence, answers, minimumLsn);
     }
 
-    /// `service` with the check of who calls: for those that are not etcd's.
+    /// Wraps a service that is not etcd's in the access check.
     public ServerServiceDefinition authorized(ServerServiceDefinition service) {
         return ServerInterceptors.intercept(service, access);
     }
 
-    /// `service`, which refuses its calls while this member's state differs from the others'.
-    public ServerServiceDefinition unlessDeviant(ServerServiceDefinition service) {
-        return ServerInterceptors.intercept(service, deviation);
+    /// Wraps a service so that it refuses calls while this member's state has diverged.
+    public ServerServiceDefinition unlessDiverged(ServerServiceDefinition service) {
+        return ServerInterceptors.intercept(service, divergence);
     }
 
     public MonitorAccess monitors() {
         return monitors;
     }
 
-    /// Makes SQL know all users. To be called now and then, on a thread that may block.
-    public void lookAtUsers() throws InterruptedException {
-        if (gateway.standing().isReady()) {
-            book.complete();
-            book.prepareTokenKey();
+    /// On the leader, creates missing SQL roles for users, and the token key. Call this
+    /// periodically, on a thread that may block.
+    public void syncUsers() throws InterruptedException {
+        if (gateway.status().isReady()) {
+            accountStore.createMissingRoles();
+            accountStore.prepareTokenKey();
         }
     }
 
-    /// The size of a gRPC message from which on this API refuses it. The server's own limit should
-    /// lie above ([#transportBytesMax]): its refusal has other words.
+    /// Returns the size above which this API refuses a gRPC message. The server's own limit must be
+    /// higher ([#transportBytesMax]), because its error differs from etcd's.
     public int messageBytesMax() {
         return limits.requestBytesMax() + MESSAGE_OVERHEAD_BYTES;
     }
 
-    /// What to give the server as its `maxInboundMessageSize`.
+    /// Returns the server's `maxInboundMessageSize`.
     public int transportBytesMax() {
         return Math.toIntExact(Math.min(2L * messageBytesMax(), Integer.MAX_VALUE));
     }
 
-    /// Sees which clients take their answers. To be called every second or so.
+    /// Detects clients that do not read their responses. Call this about once a second.
     ///
-    /// @param now as of [System#nanoTime]
-    public void lookAtAnswers(long now) {
-        answers.look(now);
+    /// @param now a value of [System#nanoTime]
+    public void checkSlowClients(long now) {
+        answers.checkSlowClients(now);
     }
 
-    /// Ends all streams if this member deviates. To be called every second or so.
-    public void lookForDeviation() {
-        deviation.look();
+    /// Ends all streams if this member has diverged. Call this about once a second.
+    public void checkDivergence() {
+        divergence.endStreamsIfDiverged();
     }
 
-    /// Looks for a leader, for the streams that want a member with one. To be called once in an
-    /// election timeout, by one thread.
-    public void lookForLeader() {
-        leaderRequired.look();
+    /// Ends the streams that require a leader if there has been none for a while. One thread calls
+    /// this once per election timeout.
+    public void checkLeader() {
+        leaderRequired.checkLeader();
     }
 }

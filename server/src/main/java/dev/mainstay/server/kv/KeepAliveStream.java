@@ -7,11 +7,11 @@ import dev.mainstay.server.gateway.Leases;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
-/// One client's stream of keepalives. Bounded: a request is read from the wire only when one of the
-/// places in flight is free and the client takes its answers.
+/// Serves one client's LeaseKeepAlive stream, with backpressure: the next request is read only when
+/// fewer than the maximum are in flight and the client reads its responses.
 ///
-/// gRPC calls it on the call's thread, the leases answer on the event loop: the lock guards all
-/// fields that change, and the order in which the stream is written.
+/// gRPC calls it on the call's thread, and lease results arrive on the event loop. The lock guards
+/// all mutable fields and the order of writes to the stream.
 final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     private static final int IN_FLIGHT_MAX = 64;
@@ -62,7 +62,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             }
             switch (answer) {
                 case Leases.Answer.Alive alive -> send(lease, alive.grantedSeconds());
-                // Not an error, so that one lost lease does not end the stream of the others.
+                // Respond with TTL 0 and not with an error, so that one lost lease does not end the
+                // stream for the others.
                 case Leases.Answer.NotFound _ -> send(lease, 0);
                 case Leases.Answer.NoLeader _ -> {
                     isOver = true;

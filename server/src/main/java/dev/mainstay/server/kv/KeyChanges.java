@@ -15,21 +15,21 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
-/// Tells who waits for changes of some keys, and leaves all others alone.
+/// Notifies listeners of changes to the keys that they have registered.
 ///
-/// One virtual thread follows the feed for all of them, as long as there are any: thousands may
-/// wait for a lock or observe an election, and would otherwise each look at every change. The lock
+/// One virtual thread reads the feed for all listeners, as long as there are any. Thousands may
+/// wait for a lock or observe an election, and each would otherwise examine every change. The lock
 /// guards `listeners`, `ranges` and `isFollowed`.
 final class KeyChanges {
 
     private static final long BATCH_BYTES_MAX = 1 << 20;
 
-    /// Hears on the follower's thread; must return at once.
+    /// Is called on the thread that reads the feed, and must not block.
     interface Listener {
 
         void changed(Change change, long revision);
 
-        /// Changes may be missing. Those after this call are not.
+        /// Reports that earlier changes may have been missed. Later changes are delivered again.
         void lost();
     }
 
@@ -42,15 +42,15 @@ final class KeyChanges {
 
     private boolean isFollowed;
 
-    /// Released for the follower: something was published, or nobody listens any more.
+    /// Wakes the feed thread, after a publication or when the last listener has left.
     private final Semaphore news = new Semaphore(0);
 
     KeyChanges(Gateway gateway) {
         this.gateway = gateway;
     }
 
-    /// `listener` hears of each change in `range` that the store does not show after this call, and
-    /// maybe of some that it does.
+    /// Registers a listener. It receives every change in `range` that the store does not yet show
+    /// when this returns, and possibly some earlier ones.
     void add(KeyRange range, Listener listener) {
         synchronized (lock) {
             listeners.add(range, listener);
@@ -63,7 +63,7 @@ final class KeyChanges {
         }
     }
 
-    /// Takes back one [#add] of the same two.
+    /// Undoes one [#add] with the same arguments.
     void remove(KeyRange range, Listener listener) {
         synchronized (lock) {
             listeners.remove(range, listener);
@@ -74,13 +74,13 @@ final class KeyChanges {
         }
     }
 
-    /// Waits until `isOver`, which is asked at the beginning and whenever one of `keys` has been
-    /// deleted.
+    /// Waits until `isOver` is true. The condition is tested at the start and after each deletion
+    /// of one of `keys`.
     void awaitDeletion(List<Key> keys, BooleanSupplier isOver) throws InterruptedException {
         var deletions = new Deletions();
         try {
-            // The order is the proof: a deletion is either heard of from now on, or already in the
-            // store that is asked next.
+            // Register before testing, so that every deletion is either delivered or already in the
+            // store.
             keys.forEach(key -> add(KeyRange.only(key), deletions));
             while (!isOver.getAsBoolean()) {
                 deletions.heard.acquire();
@@ -129,7 +129,8 @@ final class KeyChanges {
         }
     }
 
-    /// Follows until nobody listens any more, or what comes next has been compacted.
+    /// Reads the feed until no listener is left (false) or the next revision has been compacted
+    /// (true).
     private boolean isOvertaken(FeedCursor cursor) {
         try (cursor) {
             while (isNeeded()) {
@@ -148,8 +149,8 @@ final class KeyChanges {
         }
     }
 
-    /// On the apply thread. One permit is enough: what it stands for is looked at after it is
-    /// taken.
+    /// Wakes the feed thread from the apply thread. One permit is enough, because the feed is read
+    /// after the permit is taken.
     private void publish() {
         if (news.availablePermits() == 0) {
             news.release();

@@ -7,25 +7,25 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers how many keys were found in the ranges that were counted last, as counting reads them
-/// all, with their values. Some clients count the same large ranges every minute; who reads one in
-/// pages is told with each page how many keys follow. Any thread.
+/// Caches the key counts of recently counted ranges, because counting reads all keys and values.
+/// Some clients count the same large ranges every minute, and each page of a paged read reports how
+/// many keys remain. Thread-safe.
 final class KeyCounts {
 
     private static final int KEPT_MAX = 256;
     private static final int KEY_BYTES_MAX = 1 << 10;
 
-    /// Looking through the changes of a revision costs as much as counting so many keys.
+    /// Scanning the changes of one revision costs as much as counting this many keys.
     private static final int KEYS_PER_REVISION = 4;
 
     private record Counted(long revision, long keys) {}
 
     private record Rest(KeyRange range, long revision) {}
 
-    /// Guarded by `this`, as is the next: what was counted in the newest state of that time.
+    /// The last count of each range, with its revision. Guarded by `this`, as is the next field.
     private final Map<KeyRange, Counted> newest = kept();
 
-    /// What lay behind a page, as of the page's revision.
+    /// The number of keys that remain after a page, at the page's revision.
     private final Map<Rest, Long> rests = kept();
 
     private static <K, V> Map<K, V> kept() {
@@ -40,7 +40,7 @@ final class KeyCounts {
         };
     }
 
-    /// The keys of a range at a revision.
+    /// Returns the number of keys in a range at a revision.
     long count(ReadView view, KeyRange range, long revision) {
         Long rest;
         Counted before;
@@ -73,7 +73,7 @@ final class KeyCounts {
                 && since * KEYS_PER_REVISION <= before.keys;
     }
 
-    /// So many keys lie in this range, the rest of one, at a revision.
+    /// Caches the count of the range that remains after a page.
     void keepRest(KeyRange range, long revision, long count) {
         if (isSmall(range)) {
             synchronized (this) {

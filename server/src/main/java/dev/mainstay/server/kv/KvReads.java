@@ -6,8 +6,8 @@ import dev.mainstay.statemachine.mvcc.ReadView;
 import io.grpc.Context;
 import java.util.concurrent.RejectedExecutionException;
 
-/// Where reads run: at once or after the proof that this node has caught up, on the event loop or,
-/// when they may take long, on a storage thread.
+/// Schedules reads. A local read starts at once, and a strict read after its read index is reached.
+/// Short reads run on the event loop, and possibly slow ones on a storage thread.
 final class KvReads {
 
     private final Gateway gateway;
@@ -18,7 +18,7 @@ final class KvReads {
         this.timeoutNanos = timeoutNanos;
     }
 
-    /// Reads a fixed state into the answer of a call.
+    /// Builds a call's response from a read view.
     interface Reading<T> {
         T read(ReadView view) throws Rejection;
     }
@@ -41,13 +41,13 @@ final class KvReads {
                 });
     }
 
-    /// Runs `reading` on a storage thread over a view that is opened when the read may run. The
-    /// answer leaves from there too: turning a long one into bytes is not the event loop's work.
+    /// Runs `reading` on a storage thread, on a view that is opened once the read may run. The
+    /// response is sent from there too, so that the event loop does not serialize a large one.
     <T> void onView(boolean isLocal, UnaryReply<T> reply, Reading<T> reading) {
         onView(isLocal, reply, EtcdError.TOO_MANY_REQUESTS, reading);
     }
 
-    /// @param busy the answer when too many wait already
+    /// @param busy the error if the storage threads' queue is full
     <T> void onView(boolean isLocal, UnaryReply<T> reply, EtcdError busy, Reading<T> reading) {
         onEventLoop(isLocal, reply, () -> onStorageThread(reply, busy, reading));
     }
@@ -60,14 +60,15 @@ final class KvReads {
         }
     }
 
-    /// Says what is wrong with a call.
+    /// Validates a call against a read view.
     interface Check {
         void check(ReadView view) throws Rejection;
     }
 
-    /// Runs `next` on a storage thread, unless `check` objects to the state that this node has now.
+    /// Runs `check` against this node's current state on a storage thread, and then `next` unless
+    /// the check throws.
     void unlessRejected(UnaryReply<?> reply, Check check, Runnable next) {
-        // The call's own deadline is known there too.
+        // Keep the call's context, which holds its deadline.
         var checking = Context.current().wrap(() -> check(reply, check, next));
         try {
             gateway.storageThreads().execute(checking);
@@ -77,7 +78,7 @@ final class KvReads {
     }
 
     private void check(UnaryReply<?> reply, Check check, Runnable next) {
-        // What else comes out of here is a failed disk or a bug, as below.
+        // Any other exception is a disk failure or a bug, and is reported as INTERNAL.
         EtcdError objection = EtcdError.INTERNAL;
         try (var view = gateway.store().openReadView()) {
             check.check(view);
@@ -104,8 +105,8 @@ final class KvReads {
             isAnswered = true;
             reply.fail(e.error());
         } finally {
-            // What comes out of here is a failed disk or a bug, for the thread's own handler; the
-            // client must hear of it all the same.
+            // Any other exception is a disk failure or a bug, and goes to the thread's handler. The
+            // client still needs a response.
             if (!isAnswered) {
                 reply.fail(EtcdError.INTERNAL);
             }

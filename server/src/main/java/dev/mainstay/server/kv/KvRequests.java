@@ -15,7 +15,8 @@ import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Requests of the KV service, checked in etcd's order and turned into steps of a command. Pure.
+/// Validates KV requests in etcd's order, and converts them to the operations of a command.
+/// Stateless.
 final class KvRequests {
 
     private static final byte[] NOTHING = {};
@@ -60,7 +61,7 @@ final class KvRequests {
         return new KvOp.Delete(range(request.getKey(), request.getRangeEnd()), request.getPrevKv());
     }
 
-    /// @param opsMax how many operations a list may have; lists inside get what is left
+    /// @param opsMax the most operations in one list; nested lists get what is left
     static KvOp.Txn txn(TxnRequest request, int opsMax) throws Rejection {
         var txn = unchecked(request, opsMax);
         DuplicateKeyCheck.refuse(txn.success());
@@ -178,7 +179,8 @@ final class KvRequests {
         return Key.wrap(bytes);
     }
 
-    /// No end: one key. The end `\0`: all keys from `key` on. An end at or before `key`: nothing.
+    /// Converts etcd's key and range end. An empty end means one key, `\0` means all keys from
+    /// `key` on, and an end at or before `key` means none.
     static KeyRange range(ByteString key, ByteString end) {
         if (end.isEmpty()) {
             return KeyRange.only(key(key));

@@ -15,7 +15,8 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Version;
 import java.util.List;
 
-/// Answers of the state machine in etcd's words. Keys and values are wrapped, never copied.
+/// Converts the state machine's answers to etcd's responses. Keys and values are wrapped, never
+/// copied.
 final class KvResponses {
 
     private KvResponses() {}
@@ -80,8 +81,8 @@ final class KvResponses {
         return UnsafeByteOperations.unsafeWrap(stored.bytes(), 1, stored.length() - 1);
     }
 
-    /// The walk over a transaction's steps. A step's header says which revision the store had just
-    /// then: the transaction's own from its first change on.
+    /// Converts a transaction's operations in order. Each header carries the store's revision at
+    /// that operation, which is the transaction's own from its first change on.
     private static final class Steps {
 
         private final long ended;

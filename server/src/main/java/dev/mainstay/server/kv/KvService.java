@@ -73,7 +73,7 @@ final class KvService extends KVGrpc.KVImplBase {
         return KvResponses.range(headers.at(view.position().revision()), step, answer);
     }
 
-    /// One key, now: needs no view.
+    /// Returns whether the request reads one key at the newest revision, which needs no view.
     private static boolean isPointRead(RangeRequest request) {
         return request.getRangeEnd().isEmpty()
                 && request.getRevision() <= 0
@@ -92,7 +92,8 @@ final class KvService extends KVGrpc.KVImplBase {
             throw e;
         }
         if (read == null) {
-            // All clients would wait for the disk. This node has caught up already.
+            // The key is not cached, and the event loop must not wait for the disk. The read index
+            // has already been reached.
             reads.onView(true, reply, view -> readRange(view, step));
             return;
         }
@@ -147,7 +148,8 @@ final class KvService extends KVGrpc.KVImplBase {
             var step = KvRequests.delete(request);
             requireSize(request.getSerializedSize());
             if (request.getPrevKv() && !request.getRangeEnd().isEmpty()) {
-                // Once they are deleted, the client could not ask for parts of them.
+                // Check the size first: after the delete, the client could not read the values in
+                // pages.
                 reads.unlessRejected(
                         reply,
                         view -> RangeReader.requireRoomForAll(view, step.range()),
@@ -219,7 +221,7 @@ final class KvService extends KVGrpc.KVImplBase {
                 reply::fail);
     }
 
-    /// Reads only locally when it has ranges, and every one of them says so.
+    /// Returns whether the transaction has operations and all of them are serializable ranges.
     private static boolean isLocal(TxnRequest request) {
         return request.getSuccessCount() + request.getFailureCount() > 0
                 && areLocal(request.getSuccessList())
@@ -252,7 +254,7 @@ final class KvService extends KVGrpc.KVImplBase {
                 reply::fail);
     }
 
-    private static KvWrites.Making command(KvOp step) {
+    private static KvWrites.CommandFactory command(KvOp step) {
         var steps = List.of(step);
         return (id, since) -> new Command.KvTxn(id, since, List.of(), steps, List.of());
     }

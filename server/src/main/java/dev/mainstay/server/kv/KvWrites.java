@@ -4,13 +4,13 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.server.gateway.ReadAhead;
 import dev.mainstay.statemachine.command.Command;
-import dev.mainstay.statemachine.command.Result;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import java.util.function.Consumer;
 
-/// Proposes commands and sorts what came of them: carried out, or an error in etcd's words. Called
-/// from any thread; answers on the event loop.
+/// Proposes commands, and reports each as applied or as an etcd error. Any thread may call it;
+/// callbacks run on the event loop.
 final class KvWrites {
 
     private final Gateway gateway;
@@ -21,19 +21,21 @@ final class KvWrites {
         this.timeoutNanos = timeoutNanos;
     }
 
-    /// Makes the command of one attempt.
-    interface Making {
-        Command make(TxnId id, long since);
+    /// Creates the command for one attempt.
+    interface CommandFactory {
+        Command create(TxnId id, long since);
     }
 
-    /// A command that was carried out.
+    /// A command that was applied successfully.
     ///
-    /// @param revision the transaction's own when `isChange`, else the newest at that moment
-    /// @param branch false when the compares failed
-    record Written(long revision, boolean isChange, boolean branch, Command command, Result result)
-            implements Cut {
+    /// @param revision the transaction's own if `isChange`, else the newest at that moment
+    /// @param branch false if the compares failed
+    record Written(
+            long revision, boolean isChange, boolean branch, Command command, CommandResult result)
+            implements AttemptResult {
 
-        /// Whether the result says what the steps found. If not, it is found again by replay.
+        /// Returns whether the result includes the operations' answers. If not, a replay must
+        /// recompute them.
         boolean hasAnswers() {
             var txn = (Command.KvTxn) command;
             var taken = branch ? txn.success() : txn.failure();
@@ -42,29 +44,33 @@ final class KvWrites {
     }
 
     /// How an attempt ended.
-    sealed interface Cut {
+    sealed interface AttemptResult {
 
-        record Failed(EtcdError error) implements Cut {}
+        record Failed(EtcdError error) implements AttemptResult {}
 
-        /// Nobody knows the id any more; as this was a first attempt, nothing was done under it.
-        record Again() implements Cut {}
+        /// The id has expired. This was its first attempt, so nothing was applied, and the write is
+        /// retried under a new id.
+        record Again() implements AttemptResult {}
     }
 
-    /// Exactly one of the two hears, once.
-    void write(Making making, Consumer<Written> written, Consumer<EtcdError> failed) {
-        attempt(making, CallDeadline.ofCall(timeoutNanos).deadline(), written, failed);
+    /// Proposes a command, and calls exactly one of the two callbacks once.
+    void write(CommandFactory factory, Consumer<Written> written, Consumer<EtcdError> failed) {
+        attempt(factory, CallDeadline.ofCall(timeoutNanos).deadline(), written, failed);
     }
 
     private void attempt(
-            Making making, long deadline, Consumer<Written> written, Consumer<EtcdError> failed) {
-        var command = making.make(gateway.newId(), gateway.since());
+            CommandFactory factory,
+            long deadline,
+            Consumer<Written> written,
+            Consumer<EtcdError> failed) {
+        var command = factory.create(gateway.newId(), gateway.since());
         ReadAhead.thenPropose(
-                command, gateway, () -> write(command, making, deadline, written, failed));
+                command, gateway, () -> write(command, factory, deadline, written, failed));
     }
 
     private void write(
             Command command,
-            Making making,
+            CommandFactory factory,
             long deadline,
             Consumer<Written> written,
             Consumer<EtcdError> failed) {
@@ -74,10 +80,10 @@ final class KvWrites {
                 outcome -> {
                     switch (read(command, outcome)) {
                         case Written done -> written.accept(done);
-                        case Cut.Failed(var error) -> failed.accept(error);
-                        case Cut.Again _ -> {
+                        case AttemptResult.Failed(var error) -> failed.accept(error);
+                        case AttemptResult.Again _ -> {
                             if (System.nanoTime() - deadline < 0) {
-                                attempt(making, deadline, written, failed);
+                                attempt(factory, deadline, written, failed);
                             } else {
                                 failed.accept(EtcdError.TIMED_OUT);
                             }
@@ -86,9 +92,9 @@ final class KvWrites {
                 });
     }
 
-    private static Cut read(Command command, Outcome outcome) {
+    private static AttemptResult read(Command command, Outcome outcome) {
         return switch (outcome) {
-            case Outcome.NotApplied(var lost) -> new Cut.Failed(EtcdError.of(lost));
+            case Outcome.NotApplied(var lost) -> new AttemptResult.Failed(EtcdError.of(lost));
             case Outcome.Applied(_, _, var result) ->
                     switch (result.verdict()) {
                         case Verdict.Committed(var revision, var branch) ->
@@ -96,10 +102,10 @@ final class KvWrites {
                         case Verdict.Done(var revision, var branch) ->
                                 new Written(revision, false, branch, command, result);
                         case Verdict.Failed(var failure, _) ->
-                                new Cut.Failed(EtcdError.of(failure));
-                        case Verdict.Expired _ -> new Cut.Again();
-                        // Somebody made the id void, so it was not carried out and never will be.
-                        case Verdict.Voided _ -> new Cut.Failed(EtcdError.TIMED_OUT);
+                                new AttemptResult.Failed(EtcdError.of(failure));
+                        case Verdict.Expired _ -> new AttemptResult.Again();
+                        // The id was voided, so the command was not applied and never will be.
+                        case Verdict.Voided _ -> new AttemptResult.Failed(EtcdError.TIMED_OUT);
                         case Verdict.Conflict _, Verdict.Started _, Verdict.Postponed _ ->
                                 throw new AssertionError(
                                         "not an answer to " + command + ": " + result.verdict());

@@ -6,35 +6,36 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 
-/// Serves calls that want a member with a leader (metadata `hasleader`): turns them away while this
-/// one has none, and ends their streams when it has had none for a while. Watches see to that
-/// themselves.
+/// Implements etcd's `hasleader` metadata. Such calls are refused while this member has no leader,
+/// and their streams end when it has had none for a while.
 final class LeaderRequired implements ServerInterceptor {
 
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
-    /// As in etcd: to begin a stream anew costs more than to wait for an election.
-    private static final int LOOKS_WITHOUT_LEADER = 3;
+    /// As in etcd, wait a few election timeouts, since reopening a stream costs more than waiting
+    /// for an election.
+    private static final int CHECKS_WITHOUT_LEADER = 3;
 
     private final Gateway gateway;
     private final OpenStreams streams = new OpenStreams();
 
-    /// Confined to the thread that looks.
-    private int looksWithoutLeader;
+    /// Confined to the thread that calls [#checkLeader].
+    private int checksWithoutLeader;
 
     LeaderRequired(Gateway gateway) {
         this.gateway = gateway;
     }
 
     private boolean isLed() {
-        return gateway.standing().leader() != null;
+        return gateway.status().leader() != null;
     }
 
-    /// To be called once in an election timeout, by one thread.
-    void look() {
-        looksWithoutLeader = isLed() ? 0 : looksWithoutLeader + 1;
-        if (looksWithoutLeader >= LOOKS_WITHOUT_LEADER) {
+    /// Ends the streams if the leader has been missing for too long. One thread calls this once per
+    /// election timeout.
+    void checkLeader() {
+        checksWithoutLeader = isLed() ? 0 : checksWithoutLeader + 1;
+        if (checksWithoutLeader >= CHECKS_WITHOUT_LEADER) {
             streams.end(EtcdError.NO_LEADER.status(), gateway.eventLoop());
         }
     }

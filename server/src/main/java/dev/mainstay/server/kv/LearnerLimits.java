@@ -12,11 +12,12 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 
-/// What a member without a vote answers of etcd's API: its status, reads that need not be strict,
-/// signing on and a backup. Etcd's clients go on to another member then.
+/// Restricts the etcd API on a non-voting member, as etcd does on a learner. It serves only its
+/// status, serializable ranges, authentication and snapshots. etcd's clients take other calls to
+/// another member.
 ///
-/// It also lists the members, unlike etcd's: a new one may ask it for the way. And it answers our
-/// own clients all they ask: they name the cluster that they talk to.
+/// Unlike etcd's learner, it also lists the members, which a joining node may ask it for. Our own
+/// clients, which send the cluster's id, are not restricted.
 final class LearnerLimits implements ServerInterceptor {
 
     private static final String BACKUP = "etcdserverpb.Maintenance/Snapshot";
@@ -37,7 +38,7 @@ final class LearnerLimits implements ServerInterceptor {
         if (!method.getFullMethodName().startsWith("etcdserverpb.")
                 || method.getFullMethodName().equals(BACKUP)
                 || metadata.containsKey(CLUSTER)
-                || !gateway.membership().isReplica(gateway.standing().self())) {
+                || !gateway.membership().isReplica(gateway.status().self())) {
             return next.startCall(call, metadata);
         }
         if (method.getType() != MethodType.UNARY) {

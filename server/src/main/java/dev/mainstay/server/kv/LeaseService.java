@@ -27,7 +27,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /// Runs on the event loop.
 final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
-    /// What etcd's default election timeout makes of any shorter wish.
+    /// The shortest TTL that etcd grants with its default election timeout.
     static final long TTL_SECONDS_MIN = 2;
 
     static final long TTL_SECONDS_MAX = 9_000_000_000L;
@@ -54,7 +54,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         }
     }
 
-    /// @param wished the number that the client asks for, or 0
+    /// @param wished the lease id that the client requests, or 0
     private void grant(long wished, long ttlSeconds, UnaryReply<LeaseGrantResponse> reply) {
         long lease = wished == 0 ? newNumber() : wished;
         writes.write(
@@ -75,7 +75,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 });
     }
 
-    /// Positive, as etcd's own are.
+    /// Returns a random lease id, positive like etcd's.
     static long newNumber() {
         return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     }
@@ -91,8 +91,8 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         revoke(request.getID(), false, reply);
     }
 
-    /// A lease whose keys are too many for one command has more than one end. Once it has begun,
-    /// the leader's clock goes on with it as well.
+    /// Revokes a lease, with several commands if it has too many keys for one. After the first, the
+    /// leader's lease clock continues the job too, and may finish it first.
     private void revoke(long lease, boolean hasBegun, UnaryReply<LeaseRevokeResponse> reply) {
         writes.write(
                 (id, since) -> new Command.RevokeLease(id, since, lease),

@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/// What locks and elections are made of: every contender puts a key `name/<lease in hex>` with its
-/// lease, and it is the turn of the one whose key was created first. A lease that ends takes its
-/// key, and so its place, with it.
+/// The shared logic of locks and elections, as in etcd's `concurrency` package. Each contender puts
+/// a key `name/<lease in hex>` under its lease, and the oldest key wins. When a lease ends, its
+/// contender leaves the queue.
 ///
-/// All methods block: they belong on virtual threads.
+/// The instance methods block, and belong on virtual threads.
 final class LockRecipes {
 
-    /// The life of a lease that is made for a contender who brings none: etcd's default.
+    /// The TTL of the lease created for a contender that has none: etcd's default.
     private static final long LEASE_SECONDS = 60;
 
     private static final byte[] NOTHING = {};
@@ -50,13 +50,13 @@ final class LockRecipes {
         return new KeyRange(KvRequests.key(prefix), KvRequests.key(end));
     }
 
-    /// The etcd key of the contender with `lease`, written as Go does: negative ones with a sign.
+    /// Returns the etcd key of the contender with `lease`. A negative id gets a sign, as in Go.
     static ByteString contender(ByteString name, long lease) {
         var hex = (lease < 0 ? "-" : "") + Long.toHexString(Math.abs(lease));
         return name.concat(ByteString.copyFrom("/" + hex, StandardCharsets.US_ASCII));
     }
 
-    /// The contender's lease, or a new one for a contender that brings none.
+    /// Returns `given`, or grants a new lease if it is 0.
     long lease(long given) throws Rejection {
         if (given != 0) {
             return given;
@@ -66,7 +66,7 @@ final class LockRecipes {
         return lease;
     }
 
-    /// Puts `key` unless it is there: `branch` says whether it was not.
+    /// Creates `key` unless it exists. The result's `branch` is true if the key was created.
     KvWrites.Written join(Key key, byte[] value, long lease) throws Rejection {
         return writeIfCreatedAt(key, 0, put(key, value, lease));
     }
@@ -79,12 +79,12 @@ final class LockRecipes {
         return new KvOp.Delete(KeyRange.only(key), false);
     }
 
-    /// Carries out `step` if `key` is the one that was created at `revision`, 0 for absent.
+    /// Executes `step` if `key` has the create revision `revision`, where 0 means absent.
     KvWrites.Written writeIfCreatedAt(Key key, long revision, KvOp step) throws Rejection {
         return write(ifCreatedAt(key, revision, step));
     }
 
-    static KvWrites.Making ifCreatedAt(Key key, long revision, KvOp step) {
+    static KvWrites.CommandFactory ifCreatedAt(Key key, long revision, KvOp step) {
         var compare =
                 new KvCompare(
                         KeyRange.only(key),
@@ -96,15 +96,14 @@ final class LockRecipes {
                 new Command.KvTxn(id, since, List.of(compare), List.of(step), List.of());
     }
 
-    /// Deletes `key`, whatever became of the thread's call: the write is waited for even when the
-    /// thread is interrupted.
+    /// Deletes `key`, and waits for the write even if the thread is interrupted.
     KvWrites.Written leave(Key key) throws Rejection {
         return write((id, since) ->
                 new Command.KvTxn(id, since, List.of(), List.of(delete(key)), List.of()));
     }
 
-    /// Waits until no key in `queue` is older than `own`, and returns `own` as it is then; null
-    /// when it has gone meanwhile, with the lease.
+    /// Waits until `own` is the oldest key in `queue`, and returns its current version. Returns
+    /// null if `own` was deleted meanwhile, as when its lease ends.
     KvAnswer.@Nullable Found awaitTurn(KeyRange queue, Key own)
             throws Rejection, InterruptedException {
         while (true) {
@@ -121,7 +120,7 @@ final class LockRecipes {
         }
     }
 
-    /// The key as this node has it now.
+    /// Reads a key from this node's state.
     KvAnswer.@Nullable Found find(Key key) {
         var version = gateway.store().get(key).version();
         return version == null ? null : new KvAnswer.Found(key, version);
@@ -155,7 +154,7 @@ final class LockRecipes {
         return best[0];
     }
 
-    /// Whose turn it is: the oldest key in `queue`, or null.
+    /// Returns the winner, which is the oldest key in `queue`, or null.
     static KvAnswer.@Nullable Found first(ReadView view, KeyRange queue) {
         var best = new KvAnswer.Found[1];
         view.scan(
@@ -189,12 +188,12 @@ final class LockRecipes {
         record Refused(EtcdError error) implements Answer {}
     }
 
-    /// Waits for the end of the write even when interrupted, and keeps the interruption for the
-    /// next wait: who has put a key must know, in order to take it back.
-    private KvWrites.Written write(KvWrites.Making making) throws Rejection {
+    /// Writes and waits for the result even if interrupted, keeping the interrupt for the next
+    /// wait. A caller that has put a key must know it, in order to delete the key again.
+    private KvWrites.Written write(KvWrites.CommandFactory factory) throws Rejection {
         var answer = new ArrayBlockingQueue<Answer>(1);
         writes.write(
-                making,
+                factory,
                 written -> answer.add(new Answer.Done(written)),
                 error -> answer.add(new Answer.Refused(error)));
         return switch (takeUninterruptibly(answer)) {

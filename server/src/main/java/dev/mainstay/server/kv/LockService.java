@@ -41,7 +41,8 @@ final class LockService extends LockGrpc.LockImplBase {
         return LockResponse.newBuilder().setHeader(headers.now()).setKey(etcdKey).build();
     }
 
-    /// Who gives up, or can wait no longer, must not stay in the way of those behind.
+    /// Waits for the lock. A contender that cancels or fails leaves the queue, so that it does not
+    /// block the others.
     private void awaitTurn(LockRequest request, Key key) throws Rejection, InterruptedException {
         boolean isHeld = false;
         try {

@@ -25,16 +25,16 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 
-/// etcd's Maintenance service, as far as its words have a meaning here.
+/// etcd's Maintenance service, as far as its calls apply to this database.
 ///
-/// Runs on the event loop; figures and hashes come from storage threads, and a switchover waits on
-/// a virtual thread.
+/// It runs on the event loop. Status and hashes are read on storage threads, and a leadership
+/// transfer waits on a virtual thread.
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
-    /// The version of etcd that this API speaks for: clients switch features on by it.
+    /// The etcd version that this API reports. Clients enable features by it.
     static final String VERSION = "3.5.21";
 
-    /// A second is long for a member that is there.
+    /// How long to wait for another member's report. A healthy member needs far less.
     private static final Duration ANSWER = Duration.ofSeconds(1);
 
     private final Gateway gateway;
@@ -56,8 +56,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         this.timeout = timeout;
     }
 
-    /// The one alarm there is says that a member's disk is nearly full. It is a fact and not a
-    /// setting: nobody can raise it, and to disarm it does nothing until there is space again.
+    /// Serves the only alarm, NOSPACE, which reports a nearly full disk. It reflects the disk's
+    /// state: it cannot be raised, and disarming it has no effect.
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> observer) {
         switch (request.getAction()) {
@@ -67,7 +67,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         }
     }
 
-    /// A member that does not answer is not known to have one.
+    /// Collects the alarms of the members that respond.
     private AlarmResponse alarms(AlarmRequest request) throws InterruptedException {
         var response = AlarmResponse.newBuilder();
         if (request.getAlarm() == AlarmType.CORRUPT) {
@@ -90,8 +90,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 true,
                 UnaryReply.to(observer),
                 view -> {
-                    var standing = gateway.standing();
-                    var leader = standing.leader();
+                    var status = gateway.status();
+                    var leader = status.leader();
                     long bytes = gateway.store().storedBytes();
                     var header = headers.at(view.position().revision());
                     var response =
@@ -101,10 +101,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                                     .setDbSize(bytes)
                                     .setDbSizeInUse(bytes)
                                     .setLeader(leader == null ? 0 : leader.number())
-                                    .setRaftIndex(standing.committed().value())
+                                    .setRaftIndex(status.committed().value())
                                     .setRaftTerm(header.getRaftTerm())
-                                    .setRaftAppliedIndex(standing.applied().value())
-                                    .setIsLearner(gateway.membership().isReplica(standing.self()));
+                                    .setRaftAppliedIndex(status.applied().value())
+                                    .setIsLearner(gateway.membership().isReplica(status.self()));
                     if (leader == null) {
                         response.addErrors("etcdserver: no leader");
                     }
@@ -117,7 +117,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 });
     }
 
-    /// The store needs none: space is taken back all the time.
+    /// Does nothing, because the store reclaims space continuously.
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> observer) {
         UnaryReply.to(observer).send(DefragmentResponse.getDefaultInstance());
@@ -172,12 +172,12 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         WaitingCall.start(
                 observer,
                 () -> {
-                    var standing = gateway.standing();
-                    if (!standing.isLeader()) {
+                    var status = gateway.status();
+                    if (!status.isLeader()) {
                         throw new Rejection(EtcdError.NOT_LEADER);
                     }
                     var target = find(request.getTargetID());
-                    if (!target.id().equals(standing.self())) {
+                    if (!target.id().equals(status.self())) {
                         gateway.members().transferLeadership(target.id(), timeout);
                     }
                     return MoveLeaderResponse.getDefaultInstance();
@@ -199,6 +199,6 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     }
 
     private long self() {
-        return gateway.standing().self().number();
+        return gateway.status().self().number();
     }
 }

@@ -8,19 +8,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// One account for each name: what is stored for this API, and SQL's roles.
+/// Merges the accounts stored for the etcd API with SQL's roles, into one account per name.
 ///
-/// Whoever has a password in SQL is a user here, with that password; superusers are root. Stored is
-/// only what users may do here. A user that an earlier release stored keeps the own password until
-/// it is changed at either door.
+/// Every SQL role that may log in with a password is an etcd user with that password, and
+/// superusers have the role root. The setting adds what users may do in this API. A user stored by
+/// an earlier release keeps its own password until that is changed through either API.
 ///
-/// @param stored as it is in the setting
+/// @param stored the accounts in the setting
 record MergedAccounts(Accounts stored, Map<String, SqlUser> sql) {
 
-    /// A role's name cannot be longer.
+    /// The longest name of a SQL role.
     private static final int NAME_BYTES_MAX = 63;
 
-    /// Whether SQL takes the name. If not, the user stays this API's alone.
+    /// Returns whether SQL accepts the name for a role. If not, the user exists only in the etcd
+    /// API.
     static boolean isRoleName(String name) {
         return !name.isEmpty()
                 && ByteString.copyFromUtf8(name).size() <= NAME_BYTES_MAX
@@ -30,7 +31,7 @@ record MergedAccounts(Accounts stored, Map<String, SqlUser> sql) {
                 && !name.equals("none");
     }
 
-    /// As the API shows and asks them.
+    /// Returns the merged accounts that the API shows and checks against.
     Accounts accounts() {
         var users = new TreeMap<String, User>();
         sql.forEach((name, role) -> {
@@ -54,7 +55,7 @@ record MergedAccounts(Accounts stored, Map<String, SqlUser> sql) {
                 accounts.isOn(), accounts.revision(), accounts.tokenKey(), users, accounts.roles());
     }
 
-    /// Null if the role that it belonged to is gone, or may not log in.
+    /// Merges a stored user with its SQL role. Returns null if that role is gone or may not log in.
     private @Nullable User joint(String name, User user) {
         var link = RoleLink.of(user);
         if (link == null) {
@@ -81,7 +82,7 @@ record MergedAccounts(Accounts stored, Map<String, SqlUser> sql) {
         return changed.build();
     }
 
-    /// What to store so that [#accounts] become these.
+    /// Returns what to store so that [#accounts] returns `changed`.
     Accounts toStore(Accounts changed) {
         var known = accounts().users();
         var users = new TreeMap<String, User>();
@@ -109,14 +110,14 @@ record MergedAccounts(Accounts stored, Map<String, SqlUser> sql) {
                 || stored.users().values().stream().anyMatch(user -> !user.getPassword().isEmpty());
     }
 
-    /// Whether there is a user whom SQL should know, and does not.
+    /// Returns whether a user still lacks the link to a SQL role.
     boolean isIncomplete() {
         return stored.users().entrySet().stream()
                 .anyMatch(
                         user -> isRoleName(user.getKey()) && RoleLink.of(user.getValue()) == null);
     }
 
-    /// What to store once SQL knows them.
+    /// Returns what to store after the missing SQL roles were created.
     Accounts complete() {
         var users = new TreeMap<>(stored.users());
         users.replaceAll((name, user) -> RoleLink.of(user) == null ? linked(name, user) : user);

@@ -14,8 +14,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 
-/// Refuses messages that are too large or malformed with the words of Go's gRPC, which clients of
-/// etcd know. grpc-java has other words and codes.
+/// Refuses oversized or malformed messages with the errors of Go's gRPC, which etcd's clients know.
+/// grpc-java uses other messages and codes.
 final class MessageLimit {
 
     private final int bytesMax;
@@ -24,11 +24,11 @@ final class MessageLimit {
         this.bytesMax = bytesMax;
     }
 
-    /// The same service, with the limit before each method.
-    ServerServiceDefinition before(ServerServiceDefinition service) {
+    /// Wraps each method of the service in the limit.
+    ServerServiceDefinition wrap(ServerServiceDefinition service) {
         var methods = new ArrayList<ServerMethodDefinition<?, ?>>();
         for (var method : service.getMethods()) {
-            methods.add(before(method));
+            methods.add(wrap(method));
         }
         var descriptor = ServiceDescriptor.newBuilder(service.getServiceDescriptor().getName());
         descriptor.setSchemaDescriptor(service.getServiceDescriptor().getSchemaDescriptor());
@@ -38,8 +38,7 @@ final class MessageLimit {
         return limited.build();
     }
 
-    private <Q, A> ServerMethodDefinition<Message<Q>, A> before(
-            ServerMethodDefinition<Q, A> method) {
+    private <Q, A> ServerMethodDefinition<Message<Q>, A> wrap(ServerMethodDefinition<Q, A> method) {
         var original = method.getMethodDescriptor();
         var descriptor =
                 original.toBuilder(
@@ -55,7 +54,7 @@ final class MessageLimit {
                 });
     }
 
-    /// A request, or why there is none.
+    /// A parsed request, or the reason why parsing failed.
     private sealed interface Message<Q> {
 
         record Fits<Q>(Q request) implements Message<Q> {}
@@ -81,13 +80,13 @@ final class MessageLimit {
         @Override
         public Message<Q> parse(InputStream stream) {
             try {
-                // A message that came without compression is all there: this is its size.
+                // An uncompressed message is fully buffered, so this is its size.
                 int bytes = stream.available();
                 return bytes > bytesMax
                         ? new Message.TooLarge<>(bytes)
                         : new Message.Fits<>(marshaller.parse(stream));
             } catch (StatusRuntimeException e) {
-                // What escapes from here would end the call as our own failure, code UNKNOWN.
+                // An exception from here would end the call as a server failure, with code UNKNOWN.
                 return new Message.Malformed<>(String.valueOf(e.getStatus().getDescription()));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -109,8 +108,8 @@ final class MessageLimit {
         @Override
         @SuppressWarnings("unchecked")
         protected ServerCall<Q, A> delegate() {
-            // Only what concerns answers and the call as such is passed on; the type of requests
-            // shows in getMethodDescriptor alone.
+            // The cast is safe, because the request type appears only in getMethodDescriptor, which
+            // is overridden.
             return (ServerCall<Q, A>) (ServerCall<?, A>) call;
         }
 

@@ -14,11 +14,11 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Holds a call with the metadata `x-min-lsn` back until this node shows that position, as
+/// Delays a call with the metadata `x-min-lsn` until this node has applied that LSN, as
 /// `ha.min_lsn` does in SQL.
 ///
-/// Only positions of what is committed are ever handed out, so one proof that this node has caught
-/// up settles it: what is not here then is no position of this cluster.
+/// Clients only ever receive committed LSNs, so one read index is enough. An LSN that is still not
+/// applied after it does not come from this cluster.
 final class MinimumLsn implements ServerInterceptor {
 
     private static final Metadata.Key<String> KEY =
@@ -48,30 +48,30 @@ final class MinimumLsn implements ServerInterceptor {
                             "x-min-lsn must be a position such as 0/3F2A"));
         }
         long lsn = Long.parseLong(parts.group(1), 16) << 32 | Long.parseLong(parts.group(2), 16);
-        if (isShown(lsn)) {
+        if (isApplied(lsn)) {
             return next.startCall(call, metadata);
         }
         var limit = CallDeadline.ofCall(timeoutNanos);
         var held = new Held<Q>();
         var context = Context.current();
-        Consumer<Readiness> goOn =
+        Consumer<Readiness> resume =
                 readiness -> {
                     try {
                         held.release(
-                                isShown(lsn)
+                                isApplied(lsn)
                                         ? next.startCall(call, metadata)
                                         : refuse(call, why(readiness, limit)));
                     } catch (RuntimeException e) {
-                        // As gRPC does with what a service throws at it, a malformed request say.
+                        // Convert the exception to a status, as gRPC does when a service throws.
                         held.release(refuse(call, Status.fromThrowable(e)));
                     }
                 };
         gateway.whenStrict(
-                limit.deadline(), readiness -> context.run(() -> goOn.accept(readiness)));
+                limit.deadline(), readiness -> context.run(() -> resume.accept(readiness)));
         return held;
     }
 
-    private boolean isShown(long lsn) {
+    private boolean isApplied(long lsn) {
         return Long.compareUnsigned(gateway.store().position().lsn(), lsn) >= 0;
     }
 
@@ -86,15 +86,15 @@ final class MinimumLsn implements ServerInterceptor {
         return new ServerCall.Listener<>() {};
     }
 
-    /// Keeps what happens to a call until there is a service to hear it. That is little: messages
-    /// come only once the service has asked for them. All is guarded by `this`.
+    /// Buffers a call's events until its service is started. There are few, since messages arrive
+    /// only after the service requests them. Guarded by `this`.
     private static final class Held<Q> extends ServerCall.Listener<Q> {
 
         private final List<Consumer<ServerCall.Listener<Q>>> kept = new ArrayList<>();
         private ServerCall.@Nullable Listener<Q> service;
 
         synchronized void release(ServerCall.Listener<Q> started) {
-            // By index: hearing one thing may bring the next.
+            // Iterate by index, because delivering one event may add another.
             for (int i = 0; i < kept.size(); i++) {
                 kept.get(i).accept(started);
             }
@@ -102,7 +102,7 @@ final class MinimumLsn implements ServerInterceptor {
             service = started;
         }
 
-        private synchronized void tell(Consumer<ServerCall.Listener<Q>> event) {
+        private synchronized void deliver(Consumer<ServerCall.Listener<Q>> event) {
             if (service == null) {
                 kept.add(event);
             } else {
@@ -112,27 +112,27 @@ final class MinimumLsn implements ServerInterceptor {
 
         @Override
         public void onHalfClose() {
-            tell(ServerCall.Listener::onHalfClose);
+            deliver(ServerCall.Listener::onHalfClose);
         }
 
         @Override
         public void onCancel() {
-            tell(ServerCall.Listener::onCancel);
+            deliver(ServerCall.Listener::onCancel);
         }
 
         @Override
         public void onComplete() {
-            tell(ServerCall.Listener::onComplete);
+            deliver(ServerCall.Listener::onComplete);
         }
 
         @Override
         public void onReady() {
-            tell(ServerCall.Listener::onReady);
+            deliver(ServerCall.Listener::onReady);
         }
 
         @Override
         public void onMessage(Q message) {
-            tell(listener -> listener.onMessage(message));
+            deliver(listener -> listener.onMessage(message));
         }
     }
 }

@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
-/// Streams that can be ended all at once, without a word from their services.
+/// Tracks streaming calls, so that all can be ended at once without the help of their services.
 final class OpenStreams {
 
     private final Set<Stream<?, ?>> streams = ConcurrentHashMap.newKeySet();
 
-    /// Starts a call, and keeps it if it is a stream.
+    /// Starts a call, and tracks it if it is a stream.
     <Q, A> ServerCall.Listener<Q> start(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
         if (call.getMethodDescriptor().getType() == MethodType.UNARY) {
@@ -28,13 +28,13 @@ final class OpenStreams {
         return stream.new Client();
     }
 
-    /// Any thread.
+    /// Ends all streams with the given status. Any thread.
     void end(Status why, Executor eventLoop) {
         streams.forEach(stream -> eventLoop.execute(() -> stream.end(why)));
     }
 
-    /// A stream as its service sees it. That answers on threads of its own: once the stream was
-    /// ended here, what still comes is dropped.
+    /// A stream as its service sees it. The service responds from its own threads, so whatever it
+    /// sends after the stream was ended is dropped.
     private final class Stream<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         private ServerCall.Listener<Q> service = new ServerCall.Listener<>() {};
@@ -48,7 +48,7 @@ final class OpenStreams {
             super(call);
         }
 
-        /// On the event loop, as all that the service hears.
+        /// Runs on the event loop, like all events for the service.
         void end(Status why) {
             isEnded = true;
             if (closesNow(why, new Metadata())) {
@@ -89,7 +89,7 @@ final class OpenStreams {
             return isEnded || super.isCancelled();
         }
 
-        /// What comes from the client, and its end.
+        /// Passes the client's events on, and stops tracking the stream when it ends.
         private final class Client extends SimpleForwardingServerCallListener<Q> {
 
             Client() {

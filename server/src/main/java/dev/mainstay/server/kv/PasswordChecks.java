@@ -5,26 +5,27 @@ import dev.mainstay.sql.access.ScramSecret;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Checks passwords of the key-value API's users. Any thread that may block.
+/// Checks the passwords of the etcd API's users. Call it from any thread that may block.
 final class PasswordChecks {
 
-    /// For users that do not exist: they take as long as others.
-    private static final ScramSecret NOBODYS = ScramSecret.of("nobody's");
+    /// A dummy secret, so that checking an unknown user takes as long as checking a real one.
+    private static final ScramSecret DUMMY_SECRET = ScramSecret.of("nobody's");
 
-    /// Less than etcdctl waits for its token.
+    /// Shorter than etcdctl's timeout for its token.
     private static final Duration MAJORITY_WAIT = Duration.ofSeconds(1);
 
-    private final AccountStore book;
+    private final AccountStore accountStore;
     private final LoginThrottle throttle;
 
-    PasswordChecks(AccountStore book, LoginThrottle throttle) {
-        this.book = book;
+    PasswordChecks(AccountStore accountStore, LoginThrottle throttle) {
+        this.accountStore = accountStore;
         this.throttle = throttle;
     }
 
-    /// Returns a token. Before `auth enable` only users with a password get one, by which
-    /// administrators are known; the others hear, as from etcd, that they need none.
-    String signOn(String name, String password, String from)
+    /// Authenticates a user and returns a token. Before `auth enable` only users with a password
+    /// get one, which identifies administrators. The others get etcd's error that authentication is
+    /// not enabled.
+    String authenticate(String name, String password, String from)
             throws Rejection, InterruptedException {
         var accounts = accountsFor(name, password, from);
         if (!accounts.isOn() && secret(accounts, name) == null) {
@@ -32,26 +33,27 @@ final class PasswordChecks {
         }
         check(accounts, name, password, from);
         if (accounts.tokenKey().isEmpty()) {
-            accounts = accounts.withTokenKey(book.withTokenKey().tokenKey());
+            accounts = accounts.withTokenKey(accountStore.withTokenKey().tokenKey());
         }
         throttle.succeeded("etcd", name, from, "password");
-        return AuthTokens.give(accounts, name, System.currentTimeMillis());
+        return AuthTokens.issue(accounts, name, System.currentTimeMillis());
     }
 
-    /// The newest accounts. Without a majority this node's own are used if they accept the
-    /// password, so that `status` and `backup` work. They never refuse one: it may be newer.
+    /// Returns the accounts after a strict read. Without a majority, this node's own accounts are
+    /// used if they accept the password, so that `status` and `backup` still work. They are never
+    /// used to reject a password, which may be newer than they are.
     private Accounts accountsFor(String name, String password, String from)
             throws Rejection, InterruptedException {
         try {
-            return book.newestWithin(MAJORITY_WAIT);
+            return accountStore.newestWithin(MAJORITY_WAIT);
         } catch (Rejection noMajority) {
-            var local = book.local();
+            var local = accountStore.local();
             if (isRight(local, name, password)) {
                 return local;
             }
         }
         try {
-            return book.newest();
+            return accountStore.newest();
         } catch (Rejection noMajority) {
             throttle.failed("etcd", name, from, "not accepted by this node, which has no majority");
             throw noMajority;
@@ -65,12 +67,13 @@ final class PasswordChecks {
 
     private boolean isRight(Accounts accounts, String name, String password) {
         var stored = secret(accounts, name);
-        return (stored == null ? NOBODYS : stored).matches(password)
+        return (stored == null ? DUMMY_SECRET : stored).matches(password)
                 && stored != null
-                && !book.isExpired(name, System.currentTimeMillis());
+                && !accountStore.isExpired(name, System.currentTimeMillis());
     }
 
-    /// For those who come every few seconds: who fails is told all the same.
+    /// Checks a password without recording a successful login, for callers such as monitors that
+    /// come every few seconds. Failures are recorded.
     void check(Accounts accounts, String name, String password, String from)
             throws Rejection, InterruptedException {
         var user = accounts.users().get(name);

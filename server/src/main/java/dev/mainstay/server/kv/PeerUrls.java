@@ -6,15 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// What etcd takes for a list of peer URLs: each with a known scheme, host and port, and no path.
-/// Without its `unix` and `unixs`: members reach each other over TCP only.
+/// Validates peer URLs as etcd does: each needs a known scheme, a host and a port, and no path.
+/// etcd's `unix` and `unixs` are refused, because members use only TCP.
 final class PeerUrls {
 
     private static final Set<String> SCHEMES = Set.of("http", "https");
 
     private PeerUrls() {}
 
-    /// The list, checked and sorted.
+    /// Validates the URLs and returns them sorted.
     static List<String> checked(List<String> urls) throws Rejection {
         if (urls.isEmpty()) {
             throw new Rejection(EtcdError.BAD_MEMBER_URLS);
@@ -36,7 +36,8 @@ final class PeerUrls {
             return url.getScheme() != null
                     && SCHEMES.contains(url.getScheme())
                     && url.getHost() != null
-                    // gRPC throws for others, on every member, and again after each start.
+                    // gRPC would throw for an invalid port on every member, and again after each
+                    // restart.
                     && url.getPort() > 0
                     && url.getPort() <= 65_535
                     && url.getRawPath().isEmpty();

@@ -9,18 +9,19 @@ import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One range, read over a fixed state: says what the state machine's own reading of it would say
-/// ([RangeRead]), and does not walk over what is only counted.
+/// Reads one range from a view. The result matches that of the state machine ([RangeRead]), but
+/// counts come from [KeyCounts] where possible, and large pages are shortened.
 final class RangeReader {
 
     /// The tag and the length before an entry.
     private static final int FIELD_BYTES = 6;
 
-    /// What an entry has beside its key and its value. More than it takes at most, so that a page
-    /// is full before [AnswerBudget] is.
+    /// The overhead of an entry beyond its key and value. It is an overestimate, so that a page
+    /// fills up before the [AnswerBudget] does.
     private static final int NUMBERS_BYTES = 70;
 
-    /// A part of what a connection may owe: others find room beside it.
+    /// Less than one connection's share in [ResponseQueue], so that other responses fit beside a
+    /// page.
     private static final long PAGE_BYTES_MAX = 16L << 20;
 
     private RangeReader() {}
@@ -29,9 +30,10 @@ final class RangeReader {
         return read(view, step, AnswerBudget.ofCall(), new KeyCounts());
     }
 
-    /// @param room may be shared by several answers
-    /// @param counts of ranges that were counted before
-    static KvAnswer.Range read(ReadView view, KvOp.Range step, AnswerBudget room, KeyCounts counts)
+    /// @param budget may be shared by several answers
+    /// @param counts the cache of earlier counts
+    static KvAnswer.Range read(
+            ReadView view, KvOp.Range step, AnswerBudget budget, KeyCounts counts)
             throws Rejection {
         long newest = view.position().revision();
         if (step.revision() > newest) {
@@ -49,21 +51,21 @@ final class RangeReader {
         }
         var answer =
                 isCutWhileReading(step)
-                        ? readUpToLimit(view, step, revision, room, counts)
-                        : RangeRead.answer(step, view, revision, room);
-        if (room.isExceeded()) {
+                        ? readUpToLimit(view, step, revision, budget, counts)
+                        : RangeRead.answer(step, view, revision, budget);
+        if (budget.isExceeded()) {
             throw new Rejection(EtcdError.ANSWER_TOO_LARGE);
         }
         return answer;
     }
 
-    /// Refuses to delete what would not fit into the answer. A little later it may be more: the
-    /// answer then says what was done.
+    /// Refuses a delete whose previous values would not fit into the response. If the range grows
+    /// before the delete is applied, the error then says that the delete happened.
     static void requireRoomForAll(ReadView view, KeyRange range) throws Rejection {
         if (range.isEmpty()) {
             return;
         }
-        var room = AnswerBudget.ofCall();
+        var budget = AnswerBudget.ofCall();
         var message =
                 new Object() {
                     long bytes;
@@ -75,15 +77,15 @@ final class RangeReader {
                 (key, version) -> {
                     var found = new KvAnswer.Found(key, version);
                     message.bytes += KvResponses.keyValue(found).getSerializedSize() + FIELD_BYTES;
-                    return message.bytes <= ResponseBudget.ANSWER_BYTES_MAX && room.take(found);
+                    return message.bytes <= ResponseBudget.ANSWER_BYTES_MAX && budget.charge(found);
                 });
-        if (message.bytes > ResponseBudget.ANSWER_BYTES_MAX || room.isExceeded()) {
+        if (message.bytes > ResponseBudget.ANSWER_BYTES_MAX || budget.isExceeded()) {
             throw new Rejection(EtcdError.TOO_MUCH_TO_DELETE);
         }
     }
 
-    /// The order of the answer is an order of the keys, and nothing is filtered out: what lies
-    /// behind the limit needs only to be counted.
+    /// Returns whether the scan may stop at the limit. It may if the result is in key order and
+    /// unfiltered, so that the remaining keys only need counting.
     private static boolean isCutWhileReading(KvOp.Range step) {
         long filters =
                 step.minModRevision()
@@ -93,10 +95,10 @@ final class RangeReader {
         return step.limit() > 0 && filters == 0 && step.sortTarget() == KvOp.SortTarget.KEY;
     }
 
-    /// Some clients read in pages of a fixed number of keys, as Kubernetes does: a page that would
-    /// be too large is a shorter one, and says that there is more.
+    /// Reads one page. Clients such as Kubernetes ask for a fixed number of keys, so a page that
+    /// would be too large is shortened and has `more` set.
     private static KvAnswer.Range readUpToLimit(
-            ReadView view, KvOp.Range step, long revision, AnswerBudget room, KeyCounts counts) {
+            ReadView view, KvOp.Range step, long revision, AnswerBudget budget, KeyCounts counts) {
         var found = new ArrayList<KvAnswer.Found>();
         boolean isDescending = step.sortOrder() == KvOp.SortOrder.DESCEND;
         var reading =
@@ -119,9 +121,9 @@ final class RangeReader {
                         return false;
                     }
                     found.add(one);
-                    return room.take(one);
+                    return budget.charge(one);
                 });
-        if (!reading.isCut || room.isExceeded()) {
+        if (!reading.isCut || budget.isExceeded()) {
             return new KvAnswer.Range(found, false, found.size());
         }
         long count = counts.count(view, step.range(), revision);

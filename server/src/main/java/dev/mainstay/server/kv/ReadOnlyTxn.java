@@ -11,13 +11,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction that cannot write, carried out over a fixed state instead of through the log. Says
-/// what the state machine would say. Confined to the thread that reads.
+/// Executes a read-only transaction on a view instead of through the log, with the same result as
+/// the state machine. Confined to the reading thread.
 final class ReadOnlyTxn {
 
     private final ReadView view;
     private final long revision;
-    private final AnswerBudget room = AnswerBudget.ofCall();
+    private final AnswerBudget budget = AnswerBudget.ofCall();
 
     private ReadOnlyTxn(ReadView view) {
         this.view = view;
@@ -35,7 +35,7 @@ final class ReadOnlyTxn {
             answers.add(
                     switch (step) {
                         case KvOp.Range range ->
-                                RangeReader.read(view, range, room, new KeyCounts());
+                                RangeReader.read(view, range, budget, new KeyCounts());
                         case KvOp.Txn inner -> read(inner);
                         case KvOp.Put _, KvOp.Delete _ ->
                                 throw new AssertionError("a step that writes: " + step);

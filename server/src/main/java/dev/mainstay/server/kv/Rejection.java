@@ -2,8 +2,8 @@ package dev.mainstay.server.kv;
 
 import java.io.Serial;
 
-/// A request that is answered with an error. Thrown where the request is checked or read, caught by
-/// the service that answers it; carries no stack trace, because it is not ours that is wrong.
+/// Thrown to fail a request with an [EtcdError]. The service catches it and responds. It has no
+/// stack trace, because it does not indicate a bug.
 final class Rejection extends Exception {
 
     @Serial private static final long serialVersionUID = 1;

@@ -16,48 +16,50 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/// Bounds the bytes of large answers that clients have not taken yet.
+/// Limits the bytes of large responses that clients have not yet read.
 ///
-/// gRPC puts an answer into native memory when it is given, whether its client reads or not:
-/// clients that ask for much and read nothing would use up what the process has. What was read
-/// waits for its turn ([Turn]); what was written, and finds no room, is refused. Streams are not
-/// counted: they wait until their client reads. Any thread.
+/// gRPC buffers a response in native memory whether or not its client reads, so clients that
+/// request much and read nothing could exhaust that memory. The response to a read waits for its
+/// [Turn]. The response to a write fails if there is no room. Streams are not counted, because they
+/// wait until their client reads. Thread-safe.
 final class ResponseBudget implements ServerInterceptor {
 
-    /// Of one answer. A part of the native memory that the process may use (`bin/jvm.options`).
+    /// The largest response. It is a fraction of the process's native memory limit
+    /// (`bin/jvm.options`).
     static final long ANSWER_BYTES_MAX = 48L << 20;
 
-    /// Smaller answers are not counted: their number is bounded by other things.
+    /// Smaller responses are not counted, because other limits bound their number.
     private static final int COUNTED_BYTES_MIN = 4 << 10;
 
     private static final Context.Key<Turn> TURN = Context.key("answer-turn");
 
-    private final ResponseQueue line = new ResponseQueue(ANSWER_BYTES_MAX);
+    private final ResponseQueue queue = new ResponseQueue(ANSWER_BYTES_MAX);
 
-    /// Asks for room for the answer of one call.
+    /// Reserves room for the response of one call.
     interface Turn {
 
-        /// Whether the answer may be sent now. If not, it is to be forgotten: `again` runs when
-        /// there is room for another like it, on any thread, which it must not keep for long.
+        /// Returns whether the response may be sent now. If not, the caller discards it, and
+        /// `again` runs when there is room for one of that size. `again` runs on any thread and
+        /// must be quick.
         boolean isNow(MessageLite answer, Runnable again);
     }
 
-    /// Of the call that this thread is just serving.
+    /// Returns the turn of the call that this thread is serving.
     static Turn turn() {
         var turn = TURN.get();
         return turn == null ? (_, _) -> true : turn;
     }
 
-    /// Notes which clients take what they are sent. To be called every second or so.
-    void look(long now) {
-        line.look(now);
+    /// Detects clients that do not read their responses. Call this about once a second.
+    void checkSlowClients(long now) {
+        queue.checkSlowClients(now);
     }
 
     private static EtcdError tooLarge(MessageLite answer) {
-        return tellsOfAChange(answer) ? EtcdError.DONE_AND_TOO_LARGE : EtcdError.ANSWER_TOO_LARGE;
+        return reportsChange(answer) ? EtcdError.DONE_AND_TOO_LARGE : EtcdError.ANSWER_TOO_LARGE;
     }
 
-    private static boolean tellsOfAChange(MessageLite answer) {
+    private static boolean reportsChange(MessageLite answer) {
         return switch (answer) {
             case PutResponse _, DeleteRangeResponse _ -> true;
             case TxnResponse txn ->
@@ -65,7 +67,7 @@ final class ResponseBudget implements ServerInterceptor {
                             .anyMatch(step ->
                                     step.hasResponsePut()
                                             || step.getResponseDeleteRange().getDeleted() > 0
-                                            || tellsOfAChange(step.getResponseTxn()));
+                                            || reportsChange(step.getResponseTxn()));
             default -> false;
         };
     }
@@ -79,7 +81,7 @@ final class ResponseBudget implements ServerInterceptor {
         var counted = new Counted<>(call);
         return new SimpleForwardingServerCallListener<>(next.startCall(counted, headers)) {
 
-            // Here the service's method is called.
+            // gRPC calls the service's method from here.
             @Override
             public void onHalfClose() {
                 Context.current().withValue(TURN, counted).run(super::onHalfClose);
@@ -99,15 +101,16 @@ final class ResponseBudget implements ServerInterceptor {
         };
     }
 
-    /// A unary call. Its answer comes from one thread, its end from another.
+    /// A unary call whose response is counted. One thread sends the response, and another ends the
+    /// call.
     private final class Counted<Q, A> extends SimpleForwardingServerCall<Q, A> implements Turn {
 
-        private final ResponseQueue.Place place;
+        private final ResponseQueue.Reservation reservation;
         private boolean isRefused; // guarded by `this`
 
         Counted(ServerCall<Q, A> call) {
             super(call);
-            place = new ResponseQueue.Place(call.getAttributes());
+            reservation = new ResponseQueue.Reservation(call.getAttributes());
         }
 
         @Override
@@ -115,7 +118,7 @@ final class ResponseBudget implements ServerInterceptor {
             long bytes = answer.getSerializedSize();
             return bytes < COUNTED_BYTES_MIN
                     || bytes > ANSWER_BYTES_MAX
-                    || line.takesInTurn(place, bytes, again);
+                    || queue.reserveOrQueue(reservation, bytes, again);
         }
 
         @Override
@@ -130,7 +133,7 @@ final class ResponseBudget implements ServerInterceptor {
             }
         }
 
-        /// That a transaction was carried out is told, also if there is no room for what it found.
+        /// Reports that a transaction was applied, without the answers for which there is no room.
         @SuppressWarnings("unchecked") // A is what `committed` is
         private void sendOutcome(CommitResponse committed) {
             synchronized (this) {
@@ -139,7 +142,7 @@ final class ResponseBudget implements ServerInterceptor {
             super.sendMessage((A) StoreService.withoutSteps(committed));
         }
 
-        /// Null if it may be sent, else why not.
+        /// Reserves room for a response. Returns null on success, else the error to send instead.
         private synchronized @Nullable Status count(MessageLite answer) {
             long bytes = answer.getSerializedSize();
             if (bytes < COUNTED_BYTES_MIN) {
@@ -149,8 +152,8 @@ final class ResponseBudget implements ServerInterceptor {
                 isRefused = true;
                 return tooLarge(answer).status();
             }
-            isRefused = !line.takes(place, bytes);
-            // Clients repeat reads after that, and take nothing that may have written for refused.
+            isRefused = !queue.tryReserve(reservation, bytes);
+            // On a timeout, clients retry reads, and do not assume that a write has failed.
             return isRefused ? EtcdError.TIMED_OUT.status() : null;
         }
 
@@ -166,7 +169,7 @@ final class ResponseBudget implements ServerInterceptor {
         }
 
         void over() {
-            line.over(place);
+            queue.release(reservation);
         }
     }
 }

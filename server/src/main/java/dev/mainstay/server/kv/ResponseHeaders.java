@@ -4,10 +4,10 @@ import dev.mainstay.client.proto.ResponseHeader;
 import dev.mainstay.server.gateway.Gateway;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The headers of answers: who says it, as of which revision, in which term. Any thread.
+/// Builds response headers: cluster, member, revision and term. Thread-safe.
 ///
-/// The term that is shown never goes back: clients take a node whose term did for one that was
-/// restored from an old disk, and leave it.
+/// The reported term never decreases, because clients would take the node for one restored from an
+/// old disk, and leave it.
 final class ResponseHeaders {
 
     private final Gateway gateway;
@@ -23,27 +23,27 @@ final class ResponseHeaders {
         return start().setRevision(revision).build();
     }
 
-    /// With the revision that the store has now.
+    /// Returns a header with the store's current revision.
     ResponseHeader now() {
         return at(gateway.store().position().revision());
     }
 
-    /// Answers about members carry no revision.
+    /// Returns a header for responses about members, which carry no revision.
     ResponseHeader withoutRevision() {
         return start().build();
     }
 
-    /// What the answer to one step of a transaction carries.
+    /// Returns the header for one operation within a transaction.
     static ResponseHeader ofStep(long revision) {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 
     private ResponseHeader.Builder start() {
-        var standing = gateway.standing();
+        var status = gateway.status();
         return ResponseHeader.newBuilder()
                 .setClusterId(clusterId)
-                .setMemberId(standing.self().number())
-                .setRaftTerm(raised(standing.term()));
+                .setMemberId(status.self().number())
+                .setRaftTerm(raised(status.term()));
     }
 
     private long raised(long term) {

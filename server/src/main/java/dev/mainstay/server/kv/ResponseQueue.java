@@ -16,14 +16,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The room for answers that clients have not taken yet, and the line of those that wait for it.
+/// Allocates the memory for responses that clients have not yet read, and queues the calls that
+/// wait for it.
 ///
-/// - What was sent over a connection and not taken is bounded, but for one answer above its share.
-/// - Room is given in the order of coming; only a connection that owes its share lets others pass.
-/// - While somebody waits, a connection that stands still is ended.
+/// - Each connection's unread bytes are limited to a share, except for a single larger response.
+/// - Calls are served in arrival order, but a connection that has used up its share is skipped.
+/// - While any call waits, stalled connections are closed.
 ///
-/// Small answers have a line and room of their own: they need not wait behind large ones. Any
-/// thread.
+/// Small responses have their own queue and memory, so that they do not wait behind large ones.
+/// Thread-safe.
 final class ResponseQueue {
 
     private static final Logger LOG = LoggerFactory.getLogger(ResponseQueue.class);
@@ -31,21 +32,21 @@ final class ResponseQueue {
     private static final long SMALL_BYTES_MAX = 1 << 20;
     private static final long CONNECTION_BYTES_MAX = 24L << 20;
 
-    /// Whoever takes less than this in [#PATIENCE_NANOS] stands still: gRPC answers pings also for
-    /// a client that reads nothing.
+    /// A connection is stalled if it reads less than this in [#PATIENCE_NANOS]. Zero would not do,
+    /// because gRPC answers pings even for a client that reads nothing.
     private static final long STEP_BYTES = 64 << 10;
 
     private static final long PATIENCE_NANOS = 10_000_000_000L;
 
     private final ThrottledWarnings complaints = new ThrottledWarnings();
 
-    /// Guarded by `this`, as all places.
+    /// Guarded by `this`, as are all reservations.
     private final Lane small;
 
     private final Lane large;
-    private final Map<SocketAddress, Debtor> debtors = new HashMap<>();
+    private final Map<SocketAddress, ConnectionUsage> usages = new HashMap<>();
 
-    /// @param bytesMax of large answers together; those of small ones take a third of that
+    /// @param bytesMax the memory for large responses; small ones get another third of that
     ResponseQueue(long bytesMax) {
         small = new Lane(bytesMax / 3);
         large = new Lane(bytesMax);
@@ -53,7 +54,7 @@ final class ResponseQueue {
 
     private static final class Lane {
         final long bytesMax;
-        final Set<Place> waiting = new LinkedHashSet<>();
+        final Set<Reservation> waiting = new LinkedHashSet<>();
         long taken;
 
         Lane(long bytesMax) {
@@ -61,121 +62,123 @@ final class ResponseQueue {
         }
     }
 
-    /// A connection with answers that its client has not taken.
-    private static final class Debtor {
+    /// A connection with responses that its client has not read.
+    private static final class ConnectionUsage {
         final Attributes connection;
         long bytes;
 
-        /// What it had taken when it last made a step.
+        /// The connection's sent bytes when it last made progress.
         long mark;
 
         long movedAt;
 
-        Debtor(Attributes connection, long mark, long now) {
+        ConnectionUsage(Attributes connection, long mark, long now) {
             this.connection = connection;
             this.mark = mark;
             movedAt = now;
         }
     }
 
-    /// One call's place in the line, and then its part of the room.
-    static final class Place {
+    /// One call's position in the queue, and then its reserved bytes.
+    static final class Reservation {
         private final Attributes connection;
 
-        /// Null for a call within this process, which takes its answer at once.
+        /// Null for an in-process call, which consumes its response at once.
         private final @Nullable SocketAddress address;
 
         private @Nullable Lane lane;
         private long bytes;
 
-        /// Not null while it waits.
+        /// The callback to run when there is room. Null unless the call is waiting.
         private @Nullable Runnable turn;
 
-        /// The call has ended: what is still sent is dropped.
+        /// Whether the call has ended, so that anything still sent is dropped.
         private boolean isOver;
 
-        /// @param call attributes of the call
-        Place(Attributes call) {
+        /// @param call the attributes of the call
+        Reservation(Attributes call) {
             connection = call;
             address = call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         }
     }
 
-    /// Whether there is room for so much now, whoever waits: for what cannot be made again.
-    synchronized boolean takes(Place place, long bytes) {
-        if (needsNone(place, bytes)) {
+    /// Reserves bytes at once if they are free, ahead of the queue. For responses that cannot be
+    /// recomputed.
+    synchronized boolean tryReserve(Reservation reservation, long bytes) {
+        if (needsNone(reservation, bytes)) {
             return true;
         }
-        leave(place);
+        leave(reservation);
         var lane = laneOf(bytes);
-        if (owesItsShare(place, bytes) || lane.taken + bytes > lane.bytesMax) {
+        if (exceedsShare(reservation, bytes) || lane.taken + bytes > lane.bytesMax) {
             return false;
         }
-        give(place, lane, bytes);
+        grant(reservation, lane, bytes);
         return true;
     }
 
-    /// Whether there is room for so much and nobody else's turn. If not, `turn` runs when it is
-    /// this one's, with the room taken, on any thread, which it must not keep for long.
-    boolean takesInTurn(Place place, long bytes, Runnable turn) {
+    /// Reserves bytes if they are free and no earlier call waits. Otherwise queues the call and
+    /// returns false; `turn` then runs once the bytes are reserved. `turn` runs on any thread and
+    /// must be quick.
+    boolean reserveOrQueue(Reservation reservation, long bytes, Runnable turn) {
         List<Runnable> turns;
         synchronized (this) {
-            if (needsNone(place, bytes)) {
+            if (needsNone(reservation, bytes)) {
                 return true;
             }
-            leave(place);
+            leave(reservation);
             var lane = laneOf(bytes);
-            place.lane = lane;
-            place.bytes = bytes;
-            place.turn = turn;
-            lane.waiting.add(place);
+            reservation.lane = lane;
+            reservation.bytes = bytes;
+            reservation.turn = turn;
+            lane.waiting.add(reservation);
             turns = nextTurns();
         }
         boolean isItsTurn = turns.remove(turn);
         turns.forEach(Runnable::run);
         if (!isItsTurn) {
-            endThoseThatStand(System.nanoTime());
+            closeStalled(System.nanoTime());
         }
         return isItsTurn;
     }
 
-    /// The client has its answer, or does not want it any more.
-    void over(Place place) {
+    /// Releases a reservation, because the client has read its response or cancelled.
+    void release(Reservation reservation) {
         List<Runnable> turns;
         synchronized (this) {
-            place.isOver = true;
-            if (place.lane == null) {
+            reservation.isOver = true;
+            if (reservation.lane == null) {
                 return;
             }
-            leave(place);
+            leave(reservation);
             turns = nextTurns();
         }
         turns.forEach(Runnable::run);
     }
 
-    /// Notes which clients take what they are sent. To be called every second or so.
-    void look(long now) {
+    /// Records each connection's progress, and closes stalled ones. Call this about once a second.
+    void checkSlowClients(long now) {
         synchronized (this) {
-            for (var debtor : debtors.values()) {
-                long taken = PortUnification.sentBytes(debtor.connection);
-                if (taken - debtor.mark >= STEP_BYTES) {
-                    debtor.mark = taken;
-                    debtor.movedAt = now;
+            for (var usage : usages.values()) {
+                long taken = PortUnification.sentBytes(usage.connection);
+                if (taken - usage.mark >= STEP_BYTES) {
+                    usage.mark = taken;
+                    usage.movedAt = now;
                 }
             }
         }
-        endThoseThatStand(now);
+        closeStalled(now);
     }
 
-    private void endThoseThatStand(long now) {
+    private void closeStalled(long now) {
         var standing = new ArrayList<Attributes>();
         synchronized (this) {
             if (small.waiting.isEmpty() && large.waiting.isEmpty()) {
                 return;
             }
-            for (var debtor : debtors.values()) {
-                if (now - debtor.movedAt >= PATIENCE_NANOS) {
-                    standing.add(debtor.connection);
+            for (var usage : usages.values()) {
+                if (now - usage.movedAt >= PATIENCE_NANOS) {
+                    standing.add(usage.connection);
                 }
             }
         }
@@ -190,18 +193,22 @@ final class ResponseQueue {
         }
     }
 
-    private static boolean needsNone(Place place, long bytes) {
-        return place.isOver || (place.lane != null && place.turn == null && place.bytes >= bytes);
+    private static boolean needsNone(Reservation reservation, long bytes) {
+        return reservation.isOver
+                || (reservation.lane != null
+                        && reservation.turn == null
+                        && reservation.bytes >= bytes);
     }
 
     private Lane laneOf(long bytes) {
         return bytes <= SMALL_BYTES_MAX ? small : large;
     }
 
-    /// A connection whose client has taken everything may have one answer above its share.
-    private boolean owesItsShare(Place place, long bytes) {
-        var debtor = place.address == null ? null : debtors.get(place.address);
-        return debtor != null && debtor.bytes + bytes > CONNECTION_BYTES_MAX;
+    /// Returns whether the response would exceed the connection's share. A connection with nothing
+    /// unread may have one response of any size.
+    private boolean exceedsShare(Reservation reservation, long bytes) {
+        var usage = reservation.address == null ? null : usages.get(reservation.address);
+        return usage != null && usage.bytes + bytes > CONNECTION_BYTES_MAX;
     }
 
     private List<Runnable> nextTurns() {
@@ -212,55 +219,58 @@ final class ResponseQueue {
     }
 
     private void addTurns(Lane lane, List<Runnable> turns) {
-        for (Iterator<Place> each = lane.waiting.iterator(); each.hasNext(); ) {
-            var place = each.next();
-            var turn = place.turn;
-            if (turn == null || owesItsShare(place, place.bytes)) {
+        for (Iterator<Reservation> each = lane.waiting.iterator(); each.hasNext(); ) {
+            var reservation = each.next();
+            var turn = reservation.turn;
+            if (turn == null || exceedsShare(reservation, reservation.bytes)) {
                 continue;
             }
-            if (lane.taken + place.bytes > lane.bytesMax) {
+            if (lane.taken + reservation.bytes > lane.bytesMax) {
                 return;
             }
             each.remove();
-            give(place, lane, place.bytes);
+            grant(reservation, lane, reservation.bytes);
             turns.add(turn);
         }
     }
 
-    private void give(Place place, Lane lane, long bytes) {
-        place.lane = lane;
-        place.bytes = bytes;
-        place.turn = null;
+    private void grant(Reservation reservation, Lane lane, long bytes) {
+        reservation.lane = lane;
+        reservation.bytes = bytes;
+        reservation.turn = null;
         lane.taken += bytes;
-        if (place.address != null) {
-            var debtor = debtors.computeIfAbsent(place.address, _ -> newDebtor(place.connection));
-            debtor.bytes += bytes;
+        if (reservation.address != null) {
+            var usage =
+                    usages.computeIfAbsent(
+                            reservation.address, _ -> newUsage(reservation.connection));
+            usage.bytes += bytes;
         }
     }
 
-    private Debtor newDebtor(Attributes connection) {
-        return new Debtor(connection, PortUnification.sentBytes(connection), System.nanoTime());
+    private ConnectionUsage newUsage(Attributes connection) {
+        return new ConnectionUsage(
+                connection, PortUnification.sentBytes(connection), System.nanoTime());
     }
 
-    private void leave(Place place) {
-        var lane = place.lane;
-        place.lane = null;
+    private void leave(Reservation reservation) {
+        var lane = reservation.lane;
+        reservation.lane = null;
         if (lane == null) {
             return;
         }
-        if (place.turn != null) {
-            place.turn = null;
-            lane.waiting.remove(place);
+        if (reservation.turn != null) {
+            reservation.turn = null;
+            lane.waiting.remove(reservation);
             return;
         }
-        lane.taken -= place.bytes;
-        if (place.address != null) {
-            debtors.computeIfPresent(
-                    place.address,
-                    (_, debtor) -> {
-                        debtor.bytes -= place.bytes;
-                        assert debtor.bytes >= 0 : "given back twice";
-                        return debtor.bytes == 0 ? null : debtor;
+        lane.taken -= reservation.bytes;
+        if (reservation.address != null) {
+            usages.computeIfPresent(
+                    reservation.address,
+                    (_, usage) -> {
+                        usage.bytes -= reservation.bytes;
+                        assert usage.bytes >= 0 : "given back twice";
+                        return usage.bytes == 0 ? null : usage;
                     });
         }
     }

@@ -8,11 +8,11 @@ import dev.mainstay.statemachine.command.KvAnswer;
 import dev.mainstay.statemachine.feed.CompactedException;
 import java.util.List;
 
-/// Finds out what the steps of a transaction found, if that was not kept when it was applied:
-/// because an earlier attempt was the one that was carried out, or because there was too much to
-/// keep other entries waiting. The verdict is stored, and the rest is read again from the state
-/// that the transaction saw. If that has been compacted, the answer is etcd's text for "it may have
-/// happened".
+/// Builds the response of an applied transaction, recomputing its answers if apply did not keep
+/// them. That happens when an earlier attempt was the one applied, or when the answers were too
+/// large to build while other entries waited. They are then replayed from the revision that the
+/// transaction saw. If that revision is compacted, the client gets etcd's timeout error, which
+/// means that the write may have happened.
 final class RetriedTxnResults {
 
     private final KvReads reads;
@@ -21,12 +21,12 @@ final class RetriedTxnResults {
         this.reads = reads;
     }
 
-    /// Makes a response of what the steps found.
-    interface Answering<T> {
+    /// Builds a response from the operations' answers.
+    interface ResponseBuilder<T> {
         T answer(List<KvAnswer> answers);
     }
 
-    <T> void answer(KvWrites.Written written, UnaryReply<T> reply, Answering<T> answering) {
+    <T> void answer(KvWrites.Written written, UnaryReply<T> reply, ResponseBuilder<T> answering) {
         if (written.hasAnswers()) {
             reply.send(answering.answer(written.result().answers()));
         } else {

@@ -5,18 +5,18 @@ import com.google.protobuf.UnknownFieldSet;
 import dev.mainstay.client.proto.User;
 import org.jspecify.annotations.Nullable;
 
-/// To which of SQL's roles a stored user belongs: two fields of ours in etcd's message, which nodes
-/// that do not know them keep.
+/// Links a stored etcd user to a SQL role. It is stored as two extra fields in etcd's message,
+/// which older nodes preserve.
 ///
-/// @param role its oid: one that is made later under the same name is somebody else
-/// @param secret of the role when the user's own was stored. As long as it is the same, the user's
-///   own counts
+/// @param role the role's oid, so that a later role with the same name does not match
+/// @param secret the role's secret when the user was stored; the user's own password applies while
+///   the role's is unchanged
 record RoleLink(int role, ByteString secret) {
 
     private static final int ROLE = 1_000;
     private static final int SECRET = 1_001;
 
-    /// Null while SQL does not know the user.
+    /// Returns the user's link, or null if the user has no SQL role yet.
     static @Nullable RoleLink of(User user) {
         var fields = user.getUnknownFields();
         if (!fields.hasField(ROLE)) {

@@ -3,12 +3,12 @@ package dev.mainstay.server.kv;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Makes what `MaintenanceParser.Snapshot` sends.
+/// Creates the file that `Maintenance.Snapshot` sends.
 public interface SnapshotSource {
 
-    /// Writes a file that the caller deletes; long.
-    Made make() throws IOException;
+    /// Writes a snapshot file, which the caller deletes. Slow.
+    SnapshotFile create() throws IOException;
 
-    /// @param revision the one that it holds
-    record Made(Path file, long revision) {}
+    /// A snapshot file and its revision.
+    record SnapshotFile(Path file, long revision) {}
 }

@@ -15,10 +15,10 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One download of a snapshot.
+/// Streams one snapshot to a client.
 ///
-/// It goes out in blobs of 32 KiB, each with the number of bytes that follow; the last blob is the
-/// SHA-256 of all before it, as in etcd. Runs on a thread of its own that waits while the client
+/// As in etcd, it is sent in blobs of 32 KiB, each with the number of remaining bytes, and the last
+/// blob is the SHA-256 of all the others. It runs on its own thread, which waits while the client
 /// does not read.
 final class SnapshotStream {
 
@@ -46,14 +46,15 @@ final class SnapshotStream {
     void start() {
         call.setOnReadyHandler(wake::release);
         call.setOnCancelHandler(wake::release);
-        // Not a virtual one: it reads all keys without a pause, and health checks wait for a place.
+        // A virtual thread would occupy its carrier while it reads all keys, and delay health
+        // checks.
         Thread.ofPlatform().daemon().name("snapshot").start(this::run);
     }
 
     private void run() {
         boolean isAnswered = false;
         try {
-            var made = snapshots.make();
+            var made = snapshots.create();
             try {
                 var blobs = new Blobs(headers.at(made.revision()), Files.size(made.file()));
                 var _ = Files.copy(made.file(), blobs);
@@ -75,7 +76,7 @@ final class SnapshotStream {
         }
     }
 
-    /// Cuts the image into messages. Fails when the client is gone.
+    /// Splits the file into messages. Throws when the client is gone.
     private final class Blobs extends OutputStream {
 
         private final ResponseHeader header;
@@ -139,7 +140,7 @@ final class SnapshotStream {
                             .setRemainingBytes(remaining)
                             .setBlob(bytes)
                             .build();
-            if (!UnaryReply.sends(call, part)) {
+            if (!UnaryReply.trySend(call, part)) {
                 throw new IOException("the call was ended");
             }
         }

@@ -3,40 +3,42 @@ package dev.mainstay.server.kv;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.Map;
 
-/// SQL's roles, as far as this API needs them: who has one has an account here too. Any thread.
+/// Gives the etcd API access to SQL's roles, which are its users too. Thread-safe.
 public interface SqlUsers {
 
-    /// What SQL knows of somebody.
+    /// A SQL role.
     ///
-    /// @param secret of the password as [dev.mainstay.sql.access.ScramSecret] stores it; empty
-    ///   without one
-    /// @param lastMillis until when the password is valid
+    /// @param secret the password as a [dev.mainstay.sql.access.ScramSecret]; empty if there is
+    ///   none
+    /// @param lastMillis when the password expires
     record SqlUser(
             int oid, boolean isSuperuser, boolean canLogin, String secret, long lastMillis) {}
 
-    /// Another number after each change of a role; cheap.
+    /// Returns a number that changes whenever a role changes. Cheap.
     long epoch(ReadView view);
 
     Map<String, SqlUser> in(ReadView view);
 
-    /// Makes a role that may log in, or gives a password to one that has none. Blocks, like all
-    /// that follow.
+    /// Creates a role that may log in, or sets the password of a role that has none. Blocks, as do
+    /// the following methods.
     void create(String name, String secret) throws Refused;
 
     void setPassword(String name, String secret) throws Refused;
 
     void drop(String name) throws Refused;
 
-    /// Why SQL did not do it.
+    /// Why SQL refused a change.
     enum Reason {
         EXISTS,
         IS_SUPERUSER,
         OWNS_OBJECTS,
-        /// Now: nobody leads, or not all members can read it.
+        /// The change is not possible now: there is no leader, or not all members can read its
+        /// format.
         NOT_NOW
     }
 
-    /// Nothing was changed, but for [Reason#NOT_NOW]: that may still come.
+    /// Thrown when SQL refuses a change. Nothing was changed, except that after [Reason#NOT_NOW]
+    /// the change may still be applied.
     final class Refused extends Exception {
 
         private static final long serialVersionUID = 1;

@@ -3,7 +3,7 @@ package dev.mainstay.server.kv;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
-/// What `mainstay.v1.Store` refuses beyond etcd's own errors.
+/// The errors of `mainstay.v1.Store` that etcd does not have.
 enum StoreError {
     BAD_STALENESS(
             Status.Code.INVALID_ARGUMENT, "mainstay: max_staleness_millis must be greater than 0"),
@@ -31,7 +31,7 @@ enum StoreError {
         return code.toStatus().withDescription(text).asRuntimeException();
     }
 
-    /// Etcd's words, which clients know, and the limit.
+    /// Returns etcd's error, which clients know, extended by the size and the limit.
     static StatusRuntimeException tooLarge(int bytes, int bytesMax) {
         var status = EtcdError.REQUEST_TOO_LARGE.status();
         return status.withDescription(

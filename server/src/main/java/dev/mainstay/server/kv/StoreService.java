@@ -18,9 +18,9 @@ import dev.mainstay.statemachine.apply.AnswerTooLargeException;
 import dev.mainstay.statemachine.apply.KvReplay;
 import dev.mainstay.statemachine.apply.OtherTransactionException;
 import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.KvAnswer;
 import dev.mainstay.statemachine.command.KvOp;
-import dev.mainstay.statemachine.command.Result;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.CompactedException;
@@ -30,9 +30,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// `mainstay.v1.Store`: read modes, and transactions under the caller's own id.
+/// Our own service `mainstay.v1.Store`: reads in several consistency modes, and transactions under
+/// an id that the client chooses.
 ///
-/// Event loop; ranges and repeated answers on storage threads.
+/// It runs on the event loop. Ranges and replayed answers are read on storage threads.
 final class StoreService extends StoreGrpc.StoreImplBase {
 
     private final Gateway gateway;
@@ -101,13 +102,13 @@ final class StoreService extends StoreGrpc.StoreImplBase {
 
     private void readNow(
             ReadRequest request, KvOp.Range step, long asked, UnaryReply<ReadResponse> reply) {
-        // Looked at before the view is opened: the view can only be fresher.
+        // Measure before opening the view, which can then only be fresher.
         long staleness = staleness(request, asked);
         try (var view = gateway.store().openReadView()) {
             var answer = RangeReader.read(view, step);
             var range = KvResponses.range(headers.at(view.position().revision()), step, answer);
             var response = ReadResponse.newBuilder().setRange(range).setStalenessMillis(staleness);
-            // With its proof that the state is fresh enough: much time may have passed.
+            // A retry repeats the freshness check too, since much time may have passed.
             reply.sendInTurn(
                     response.build(),
                     () -> gateway.eventLoop().execute(() -> read(request, step, asked, reply)));
@@ -129,7 +130,7 @@ final class StoreService extends StoreGrpc.StoreImplBase {
         var reply = UnaryReply.to(observer);
         try {
             var id = id(request.getId());
-            if (id.isMadeByNode()) {
+            if (id.isNodeGenerated()) {
                 reply.fail(StoreError.BAD_TRANSACTION_ID.asRuntimeException());
                 return;
             }
@@ -188,7 +189,7 @@ final class StoreService extends StoreGrpc.StoreImplBase {
     }
 
     private void answer(KvWrites.Written written, UnaryReply<CommitResponse> reply) {
-        Result result = written.result();
+        CommandResult result = written.result();
         if (!result.isRepeated() && written.hasAnswers()) {
             reply.send(response(written, result.answers()).build());
             return;
@@ -200,8 +201,8 @@ final class StoreService extends StoreGrpc.StoreImplBase {
         }
     }
 
-    /// An earlier attempt was carried out, or its steps found much: that is read again from
-    /// history.
+    /// Recomputes the answers from history, because an earlier attempt was applied or the answers
+    /// were too large to keep.
     private void recall(KvWrites.Written written, UnaryReply<CommitResponse> reply) {
         CommitResponse.Builder response;
         try (var view = gateway.store().openReadView()) {
@@ -216,7 +217,8 @@ final class StoreService extends StoreGrpc.StoreImplBase {
         send(response, written, reply);
     }
 
-    /// That it was carried out must be told, also if what it found is too much for one answer.
+    /// Sends the response, without the answers if they are too large. The client must learn that
+    /// the transaction was applied.
     private void send(
             CommitResponse.Builder response,
             KvWrites.Written written,
@@ -242,7 +244,7 @@ final class StoreService extends StoreGrpc.StoreImplBase {
                                 written.revision()));
     }
 
-    /// The same answer without what the transaction's steps found.
+    /// Returns the response without the answers of the operations.
     static CommitResponse withoutSteps(CommitResponse answer) {
         return answer.toBuilder()
                 .setTxn(answer.getTxn().toBuilder().clearResponses())
@@ -262,7 +264,7 @@ final class StoreService extends StoreGrpc.StoreImplBase {
     @Override
     public void outcome(OutcomeRequest request, StreamObserver<OutcomeResponse> observer) {
         var reply = UnaryReply.to(observer);
-        if (id(request.getId()).isMadeByNode()) {
+        if (id(request.getId()).isNodeGenerated()) {
             reply.fail(StoreError.BAD_TRANSACTION_ID.asRuntimeException());
             return;
         }

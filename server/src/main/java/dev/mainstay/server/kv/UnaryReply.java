@@ -7,7 +7,7 @@ import io.grpc.stub.StreamObserver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The place where one unary call is answered, once, from whichever thread has the answer.
+/// Sends the one response of a unary call, from any thread.
 final class UnaryReply<T> {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnaryReply.class);
@@ -22,12 +22,12 @@ final class UnaryReply<T> {
     /// Must be called before the service's method returns.
     static <T> UnaryReply<T> to(StreamObserver<T> observer) {
         var call = (ServerCallStreamObserver<T>) observer;
-        // Without a handler an answer to a cancelled call is an exception where it is sent.
+        // Without a handler, responding to a cancelled call throws.
         call.setOnCancelHandler(() -> {});
         return new UnaryReply<>(call);
     }
 
-    /// As [#to]; `cancelled` hears when the client gives up.
+    /// Like [#to], and runs `cancelled` if the client cancels.
     static <T> UnaryReply<T> to(StreamObserver<T> observer, Runnable cancelled) {
         var call = (ServerCallStreamObserver<T>) observer;
         call.setOnCancelHandler(cancelled);
@@ -35,27 +35,27 @@ final class UnaryReply<T> {
     }
 
     void send(T answer) {
-        if (sends(call, answer)) {
+        if (trySend(call, answer)) {
             call.onCompleted();
         }
     }
 
-    /// For an answer that can be made once more: if there is no room for it now, it is forgotten,
-    /// and `again` runs when there is, on any thread, which it must not keep for long.
+    /// Sends a response that can be recomputed. If there is no room now, the response is discarded,
+    /// and `again` runs when there is. `again` runs on any thread and must be quick.
     void sendInTurn(T answer, Runnable again) {
         if (!(answer instanceof MessageLite message) || turn.isNow(message, again)) {
             send(answer);
         }
     }
 
-    /// False if there was no native memory for the message, as clients that read nothing may use it
-    /// up: then the call was ended, and is not to be touched any more.
-    static <T> boolean sends(StreamObserver<T> call, T message) {
+    /// Sends a message. Returns false if native memory is exhausted, as clients that do not read
+    /// can cause. The call has then been ended and must not be used again.
+    static <T> boolean trySend(StreamObserver<T> call, T message) {
         try {
             call.onNext(message);
             return true;
         } catch (OutOfMemoryError e) {
-            // That of the heap is not seen here: the process ends by it.
+            // This is native memory. Heap exhaustion exits the process and never gets here.
             LOG.warn("a call was ended, as its answer could not be sent: {}", e.getMessage());
             return false;
         }

@@ -4,53 +4,54 @@ import com.google.protobuf.ByteString;
 import dev.mainstay.client.proto.User;
 import dev.mainstay.server.kv.SqlUsers.Refused;
 
-/// Makes and deletes users and changes their passwords, for both doors: SQL's roles come first, and
-/// the [Accounts] follow. All calls block.
-record UserChanges(AccountStore book, SqlUsers sql) {
+/// Creates and deletes users and changes their passwords, for both APIs: first in SQL's roles, then
+/// in the [Accounts]. All methods block.
+record UserChanges(AccountStore accountStore, SqlUsers sql) {
 
-    /// @param user without a password if it has none
+    /// @param user its password is empty if it has none
     void add(User user) throws Rejection, InterruptedException {
         var name = user.getName().toStringUtf8();
-        var _ = book.newest().withUser(user);
+        var _ = accountStore.newest().withUser(user);
         boolean isKnown = false;
         if (MergedAccounts.isRoleName(name)) {
             try {
                 sql.create(name, user.getPassword().toStringUtf8());
                 isKnown = true;
             } catch (Refused e) {
-                // If it is only not possible now, the leader does it as soon as it is.
+                // If SQL cannot create the role now, the leader creates it later.
                 if (e.reason() != SqlUsers.Reason.NOT_NOW) {
                     throw rejection(e);
                 }
             }
         }
         if (!isKnown || user.getPassword().isEmpty()) {
-            book.change(accounts -> accounts.withUser(user));
+            accountStore.change(accounts -> accounts.withUser(user));
         }
     }
 
     void setPassword(String name, String secret) throws Rejection, InterruptedException {
-        var _ = book.newest().user(name);
-        if (book.isRole(name)) {
+        var _ = accountStore.newest().user(name);
+        if (accountStore.isRole(name)) {
             try {
                 sql.setPassword(name, secret);
             } catch (Refused e) {
                 throw rejection(e);
             }
         }
-        book.change(accounts -> accounts.withPassword(name, ByteString.copyFromUtf8(secret)));
+        accountStore.change(
+                accounts -> accounts.withPassword(name, ByteString.copyFromUtf8(secret)));
     }
 
     void delete(String name) throws Rejection, InterruptedException {
-        var _ = book.newest().withoutUser(name);
-        if (book.isRole(name)) {
+        var _ = accountStore.newest().withoutUser(name);
+        if (accountStore.isRole(name)) {
             try {
                 sql.drop(name);
             } catch (Refused e) {
                 throw rejection(e);
             }
         }
-        book.change(accounts ->
+        accountStore.change(accounts ->
                 accounts.users().containsKey(name) ? accounts.withoutUser(name) : accounts);
     }
 

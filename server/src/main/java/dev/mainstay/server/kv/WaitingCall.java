@@ -3,15 +3,15 @@ package dev.mainstay.server.kv;
 import dev.mainstay.consensus.LogOperationException;
 import io.grpc.stub.StreamObserver;
 
-/// A call whose answer is waited for: on a virtual thread of its own, which is interrupted when the
-/// client gives up.
+/// Runs a blocking unary call on its own virtual thread, which is interrupted if the client
+/// cancels.
 final class WaitingCall<T> {
 
     private final Work<T> work;
     private final Thread thread;
     private final UnaryReply<T> reply;
 
-    /// Makes the answer; may block.
+    /// Computes the response, and may block.
     interface Work<T> {
         T run() throws Rejection, LogOperationException, InterruptedException;
     }
@@ -43,8 +43,8 @@ final class WaitingCall<T> {
             isAnswered = true;
             reply.fail(EtcdError.STOPPED);
         } finally {
-            // What comes out of here is a bug, for the thread's own handler; the client must hear
-            // of it all the same.
+            // Any other exception is a bug, and goes to the thread's handler. The client still
+            // needs a response.
             if (!isAnswered) {
                 reply.fail(EtcdError.INTERNAL);
             }

@@ -103,13 +103,13 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             throw Status.NOT_FOUND.withDescription("this is " + self).asRuntimeException();
         }
         // The term is read after the request has arrived, which makes the response a proof.
-        var standing = log.standing();
-        if (standing.role() == Role.STOPPED || standing.role() == Role.JOINING) {
+        var status = log.status();
+        if (status.role() == Role.STOPPED || status.role() == Role.JOINING) {
             throw Status.UNAVAILABLE
                     .withDescription("the group is not running here")
                     .asRuntimeException();
         }
-        return TermResponse.newBuilder().setTerm(standing.term()).build();
+        return TermResponse.newBuilder().setTerm(status.term()).build();
     }
 
     /// Returns the service for [TermStream], to register beside [#bindService].

@@ -122,7 +122,7 @@ public final class SqlServer implements AutoCloseable {
     /// @param commitAwaited see [dev.mainstay.consensus.ReplicatedLog#commitAwaited]
     /// @param silentMillis see [dev.mainstay.consensus.ReplicatedLog#leaderSilentMillis]
     /// @param offer see [dev.mainstay.consensus.ReplicatedLog#offer]
-    /// @param renew see [dev.mainstay.consensus.ReplicatedLog#renew]
+    /// @param renew see [dev.mainstay.consensus.ReplicatedLog#replaceState]
     /// @param isCopying whether this node is fetching a checkpoint from the leader
     /// @param gauges the log's metrics
     public record Dependencies(
@@ -174,7 +174,7 @@ public final class SqlServer implements AutoCloseable {
         var port = openPort(config, sessions, authenticators, rules, others);
         var leaderWait =
                 new LeaderWait(
-                        gateway::standing,
+                        gateway::status,
                         dependencies.silentMillis,
                         config.raft().electionTimeout());
         port.setConnectionWaits(store::admit, leaderWait::await);

@@ -51,7 +51,7 @@ public final class ExposureCheck {
 
     /// Writes the marker of a new cluster. Called periodically by one thread, which may block.
     public void markCluster(Gateway gateway) {
-        if (!isFounder || isSettled || !gateway.standing().isLeader()) {
+        if (!isFounder || isSettled || !gateway.status().isLeader()) {
             return;
         }
         try (var view = gateway.store().openReadView()) {

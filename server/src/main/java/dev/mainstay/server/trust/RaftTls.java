@@ -92,7 +92,7 @@ public final class RaftTls implements PeerEncryption {
     }
 
     @Override
-    public Line toCalled(Socket connected, MemberId member, String host) throws IOException {
+    public Streams secureOutgoing(Socket connected, MemberId member, String host) throws IOException {
         boolean isKnown = isSupportedByAll || tlsMembers.contains(number(member));
         return security.areMembersEncrypted() && isKnown
                 ? line(connected, tls.connectToMember(connected, host))
@@ -100,7 +100,7 @@ public final class RaftTls implements PeerEncryption {
     }
 
     @Override
-    public Line toCaller(Socket accepted) throws IOException {
+    public Streams secureIncoming(Socket accepted) throws IOException {
         var in = new PushbackInputStream(accepted.getInputStream());
         int first = in.read();
         if (first < 0) {
@@ -119,25 +119,25 @@ public final class RaftTls implements PeerEncryption {
             throw new IOException("it speaks plain text");
         }
         in.unread(first);
-        return new Line(in, plain(accepted).out());
+        return new Streams(in, plain(accepted).out());
     }
 
     private boolean refusesPlainText() {
         return isSupportedByAll && security.isTlsRequired();
     }
 
-    private Line plain(Socket socket) throws IOException {
+    private Streams plain(Socket socket) throws IOException {
         open.put(socket, NO_CHAIN);
-        return Line.plain(socket);
+        return Streams.plain(socket);
     }
 
-    private Line line(Socket socket, SSLSocket secure) throws IOException {
+    private Streams line(Socket socket, SSLSocket secure) throws IOException {
         var chain = Tls.peerChain(secure.getSession());
         if (chain == null) {
             throw new IOException("it shows no certificate");
         }
         open.put(socket, chain);
-        return new Line(secure.getInputStream(), secure.getOutputStream());
+        return new Streams(secure.getInputStream(), secure.getOutputStream());
     }
 
     /// Publishes that this member supports TLS, and closes connections that would no longer be
@@ -147,7 +147,7 @@ public final class RaftTls implements PeerEncryption {
         closeUntrusted();
         if (!tlsMembers.contains(number(self))) {
             write(gateway, MEMBER + number(self));
-        } else if (gateway.standing().isLeader() && canRequireTls(gateway)) {
+        } else if (gateway.status().isLeader() && canRequireTls(gateway)) {
             LOG.info("all members speak TLS on their Raft ports");
             write(gateway, ALL);
         }

@@ -22,9 +22,9 @@ class CatchUpCheckTest {
     private long nanoTime;
     private Membership membership = Membership.NONE;
     private final CatchUpCheck catchUp =
-            new CatchUpCheck(this::standing, () -> membership, () -> isProven, () -> nanoTime);
+            new CatchUpCheck(this::status, () -> membership, () -> isProven, () -> nanoTime);
 
-    private MemberStatus standing() {
+    private MemberStatus status() {
         var last = new LogIndex(committed);
         return new MemberStatus(
                 SELF, Role.FOLLOWER, 1, false, null, last, new LogIndex(applied), last, last);

@@ -11,9 +11,9 @@ import dev.mainstay.consensus.ProposalFailure.Unknown;
 import dev.mainstay.server.gateway.Outcome.Applied;
 import dev.mainstay.server.gateway.Outcome.NotApplied;
 import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.KvAnswer;
 import dev.mainstay.statemachine.command.KvOp;
-import dev.mainstay.statemachine.command.Result;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -83,15 +83,15 @@ class PendingCommandsTest {
         return new TxnId(9, number);
     }
 
-    private static Result result(long number, Verdict verdict, boolean isRepeated) {
+    private static CommandResult result(long number, Verdict verdict, boolean isRepeated) {
         var answers =
                 verdict.equals(COMMITTED) && !isRepeated
                         ? List.<KvAnswer>of(new KvAnswer.Put(null))
                         : List.<KvAnswer>of();
-        return new Result(id(number), verdict, isRepeated, answers);
+        return new CommandResult(id(number), verdict, isRepeated, answers);
     }
 
-    private void apply(Result... results) {
+    private void apply(CommandResult... results) {
         pending.applied(AT, List.of(results), List.of());
         runLoop();
     }
@@ -298,7 +298,7 @@ class PendingCommandsTest {
         pending.start(new Command.VoidTxn(id(1), 1), LATER, told::add);
         pending.start(put(1, 1), LATER, told::add);
         // The command was applied before either client registered, so no responses were kept.
-        apply(new Result(id(1), COMMITTED, false, List.of()));
+        apply(new CommandResult(id(1), COMMITTED, false, List.of()));
         assertThat(told).isEmpty();
 
         pending.retry();

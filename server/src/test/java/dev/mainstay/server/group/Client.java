@@ -7,8 +7,8 @@ import dev.mainstay.server.gateway.Leases;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.KvOp;
-import dev.mainstay.statemachine.command.Result;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -89,16 +89,16 @@ final class Client {
     }
 
     /// The result of a command that must be applied.
-    Result apply(Command command) throws Exception {
+    CommandResult apply(Command command) throws Exception {
         return applied(write(command));
     }
 
-    static Result applied(Outcome outcome) {
+    static CommandResult applied(Outcome outcome) {
         assertThat(outcome).isInstanceOf(Outcome.Applied.class);
         return ((Outcome.Applied) outcome).result();
     }
 
-    static long revision(Result result) {
+    static long revision(CommandResult result) {
         assertThat(result.verdict()).isInstanceOf(Verdict.Committed.class);
         return ((Verdict.Committed) result.verdict()).revision();
     }

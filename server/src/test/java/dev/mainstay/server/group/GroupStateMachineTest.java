@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.consensus.LogHolds;
 import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.statemachine.LeaseListener;
-import dev.mainstay.statemachine.command.Result;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import java.io.IOException;
@@ -94,7 +94,7 @@ class GroupStateMachineTest {
         }
 
         @Override
-        public void applied(LogPosition at, List<Result> results, List<Runnable> due) {}
+        public void applied(LogPosition at, List<CommandResult> results, List<Runnable> due) {}
 
         @Override
         public void installed() {}

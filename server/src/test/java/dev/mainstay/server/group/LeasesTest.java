@@ -120,7 +120,7 @@ class LeasesTest {
         var client = clientOf(leader);
         client.grant(lease, 60);
         putWithLease(leader);
-        long term = leader.log().standing().term();
+        long term = leader.log().status().term();
 
         var result =
                 client.apply(

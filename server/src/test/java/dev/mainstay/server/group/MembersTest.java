@@ -191,7 +191,7 @@ class MembersTest {
             clientOf(follower).put("key", "value");
             assertThat(leader.gateway().membership().voters())
                     .containsExactlyInAnyOrderElementsOf(before.voters());
-            assertThat(leader.log().standing().isLeader()).isTrue();
+            assertThat(leader.log().status().isLeader()).isTrue();
         }
     }
 

@@ -80,7 +80,7 @@ class SqlReplicationTest {
                 "all have the number that their ids begin with",
                 () ->
                         members.running().stream()
-                                .allMatch(member -> member.gateway().newId().isMadeByNode()));
+                                .allMatch(member -> member.gateway().newId().isNodeGenerated()));
     }
 
     @AfterEach
@@ -178,7 +178,7 @@ class SqlReplicationTest {
         var wrong = members.followersOf(leader).getFirst();
         var comparisons = new ArrayList<DigestCheck>();
         for (var member : members.running()) {
-            comparisons.add(new DigestCheck(member.gateway(), member.log()::renew));
+            comparisons.add(new DigestCheck(member.gateway(), member.log()::replaceState));
         }
         var at = wrong.store().position();
         var stray = new PutSetting(new TxnId(7, 7), at.revision(), "stray", new byte[] {1}, null);

@@ -108,7 +108,7 @@ final class ThreeMembers implements AutoCloseable {
         Await.until(
                 "it leads",
                 () -> {
-                    if (heir.log().standing().isReady()) {
+                    if (heir.log().status().isReady()) {
                         return true;
                     }
                     try {
@@ -116,7 +116,7 @@ final class ThreeMembers implements AutoCloseable {
                     } catch (LogOperationException e) {
                         return false;
                     }
-                    return heir.log().standing().isReady();
+                    return heir.log().status().isReady();
                 });
     }
 
@@ -168,12 +168,12 @@ final class ThreeMembers implements AutoCloseable {
 
     private boolean agreeOnALeader() {
         return running().stream()
-                                .map(m -> m.log().standing())
+                                .map(m -> m.log().status())
                                 .map(s -> s.term() + " " + s.leader())
                                 .distinct()
                                 .count()
                         == 1
-                && running().stream().anyMatch(m -> m.log().standing().isReady());
+                && running().stream().anyMatch(m -> m.log().status().isReady());
     }
 
     /// All members that still run have the same state and gave the same verdicts.

@@ -110,7 +110,7 @@ class WritesTest {
         var key = Client.newKey();
         var former = members.awaitLeader();
         members.isolate(former);
-        Await.until("it has stepped down", () -> !former.log().standing().isLeader());
+        Await.until("it has stepped down", () -> !former.log().status().isLeader());
 
         var outcome =
                 await(
@@ -216,13 +216,13 @@ class WritesTest {
         long term;
         do {
             var leader = members.awaitLeader();
-            term = leader.log().standing().term();
+            term = leader.log().status().term();
             follower = members.followersOf(leader).getFirst();
             for (int i = 0; i < 30; i++) {
                 clientOf(follower).put("large", value);
             }
             // A leader forwards nothing, and drops what it had forwarded.
-        } while (follower.log().standing().term() != term);
+        } while (follower.log().status().term() != term);
 
         assertThat(follower.links().gauges().get("forwarded_bytes"))
                 .isBetween(1_000_000L, 10_000_000L);

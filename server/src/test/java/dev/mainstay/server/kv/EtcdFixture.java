@@ -61,7 +61,7 @@ final class EtcdFixture implements AutoCloseable {
                     sql,
                     LIMITS,
                     () ->
-                            new SnapshotSource.Made(
+                            new SnapshotSource.SnapshotFile(
                                     Files.write(Files.createTempFile("made", ".db"), SNAPSHOT), 52),
                     new Authenticators(new LoginThrottle(), null, true, null, null));
     private final Server server;

@@ -18,7 +18,7 @@ import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.StoreSettings;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.CommandCodec;
-import dev.mainstay.statemachine.command.Result;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.ChangeFeed;
@@ -147,7 +147,9 @@ final class FakeGateway implements Gateway, Leases, AutoCloseable {
             case null -> applied(apply(command));
             case Fate.IsLost(var lost) -> new Outcome.NotApplied(lost);
             case Fate.IsExpired() ->
-                    applied(new Result(command.id(), new Verdict.Expired(1_000), false, List.of()));
+                    applied(
+                            new CommandResult(
+                                    command.id(), new Verdict.Expired(1_000), false, List.of()));
             case Fate.IsRepeated() -> {
                 apply(command);
                 yield applied(apply(command));
@@ -155,7 +157,7 @@ final class FakeGateway implements Gateway, Leases, AutoCloseable {
         };
     }
 
-    private Result apply(Command command) {
+    private CommandResult apply(Command command) {
         entries.incrementAndGet();
         var bytes = ByteBuffer.wrap(CommandCodec.encode(command)).asReadOnlyBuffer();
         long next = index + 1;
@@ -163,7 +165,7 @@ final class FakeGateway implements Gateway, Leases, AutoCloseable {
         return store.apply(next, term, next, List.of(bytes), _ -> true).getFirst();
     }
 
-    private Outcome applied(Result result) {
+    private Outcome applied(CommandResult result) {
         return new Outcome.Applied(term, new LogIndex(index), result);
     }
 
@@ -228,7 +230,7 @@ final class FakeGateway implements Gateway, Leases, AutoCloseable {
     }
 
     @Override
-    public MemberStatus standing() {
+    public MemberStatus status() {
         var at = new LogIndex(Math.max(index, 0));
         var leader = hasLeader ? (isLeader ? SELF : OTHER) : null;
         var role = hasLeader && isLeader ? Role.LEADER : Role.FOLLOWER;

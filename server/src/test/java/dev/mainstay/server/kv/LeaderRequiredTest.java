@@ -57,10 +57,10 @@ class LeaderRequiredTest {
         observed.answers.acquire();
 
         etcd.gateway.hasLeader = false;
-        etcd.services.lookForLeader();
-        etcd.services.lookForLeader();
+        etcd.services.checkLeader();
+        etcd.services.checkLeader();
         assertThat(kept.end).isNotDone();
-        etcd.services.lookForLeader();
+        etcd.services.checkLeader();
 
         assertThat(kept.end.get(60, TimeUnit.SECONDS))
                 .isEqualTo("UNAVAILABLE etcdserver: no leader");
@@ -79,7 +79,7 @@ class LeaderRequiredTest {
         kept.answers.acquire();
 
         etcd.gateway.setDiverged(true);
-        etcd.services.lookForDeviation();
+        etcd.services.checkDivergence();
 
         assertThat(EtcdFixture.error(() -> etcd.get("a"))).startsWith("14 this member did not");
         assertThat(kept.end.get(60, TimeUnit.SECONDS)).startsWith("UNAVAILABLE this member");

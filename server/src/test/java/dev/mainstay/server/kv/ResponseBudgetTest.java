@@ -48,7 +48,7 @@ class ResponseBudgetTest {
         try (var etcd = new EtcdFixture();
                 var others = new Others(etcd)) {
             var clock = new AtomicLong(System.nanoTime());
-            Runnable look = () -> etcd.services.lookAtAnswers(clock.addAndGet(LONG_NANOS));
+            Runnable look = () -> etcd.services.checkSlowClients(clock.addAndGet(LONG_NANOS));
             look.run();
             look.run();
             assertThat(others.ends).isEmpty();

@@ -57,13 +57,13 @@ class RaftTlsTest {
             var asked =
                     CompletableFuture.runAsync(() -> {
                         try {
-                            caller.toCalled(from, CALLED, "127.0.0.1").out().write('R');
+                            caller.secureOutgoing(from, CALLED, "127.0.0.1").out().write('R');
                         } catch (IOException _) {
                             // The other side says why.
                         }
                     });
             try {
-                return called.toCaller(to).in().read();
+                return called.secureIncoming(to).in().read();
             } finally {
                 to.close();
                 asked.join();
@@ -104,9 +104,9 @@ class RaftTlsTest {
         try (var port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var from = new Socket(port.getInetAddress(), port.getLocalPort());
                 var to = port.accept()) {
-            var call = new FutureTask<>(() -> caller.toCalled(from, CALLED, "127.0.0.1"));
+            var call = new FutureTask<>(() -> caller.secureOutgoing(from, CALLED, "127.0.0.1"));
             Thread.startVirtualThread(call);
-            var _ = member.toCaller(to);
+            var _ = member.secureIncoming(to);
             member.closeUntrusted();
             assertThat(to.isClosed()).isFalse();
 

@@ -7,7 +7,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.ChangeHistory.Request;
 import dev.mainstay.statemachine.feed.Feed;
-import dev.mainstay.statemachine.mvcc.ChangeRows.Changed;
+import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -144,7 +144,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         try (var view = tables.database.store().open()) {
             checkKept(view);
             long room = PIECE_BYTES;
-            Changed last = null;
+            ChangeSet last = null;
             long place = 0;
             try (var changes = view.history().after(done)) {
                 for (var part = changes.nextPart(); part != null; part = changes.nextPart()) {
@@ -183,7 +183,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         }
     }
 
-    private void finish(Changed transaction) {
+    private void finish(ChangeSet transaction) {
         done = transaction.lsn();
         open = null;
         seen = 0;

@@ -5,7 +5,7 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
-import dev.mainstay.statemachine.mvcc.ChangeRows.Changed;
+import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ final class ChangeRow {
 
     /// @param operation INSERT, UPDATE, DELETE, TRUNCATE or DROP
     static PgRecord of(
-            Changed transaction,
+            ChangeSet transaction,
             String operation,
             ChangeFormat table,
             @Nullable PgArray before,

@@ -5,7 +5,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.ChangeRows;
-import dev.mainstay.statemachine.mvcc.ChangeRows.Changed;
+import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Version;
 import java.util.ArrayDeque;
@@ -23,7 +23,7 @@ final class InitialSnapshot {
 
     private final Transaction transaction;
     private final TablesByStorage forms;
-    private final Changed moment;
+    private final ChangeSet moment;
     private final ArrayDeque<Relation> tables = new ArrayDeque<>();
 
     /// Where the rows of the first table go on; null if it was not begun.
@@ -38,7 +38,7 @@ final class InitialSnapshot {
             long lsn) {
         this.transaction = transaction;
         this.forms = forms;
-        moment = new Changed(0, lsn, 0, NOBODY, List.of());
+        moment = new ChangeSet(0, lsn, 0, NOBODY, List.of());
         now.relations().stream()
                 .filter(table -> wanted.has(table, now))
                 .sorted(Comparator.comparingInt(Relation::oid))

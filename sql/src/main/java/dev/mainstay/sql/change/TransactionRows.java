@@ -4,8 +4,8 @@ import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.DeadRanges;
-import dev.mainstay.statemachine.mvcc.ChangeRows.Changed;
-import dev.mainstay.statemachine.mvcc.ChangeRows.Touched;
+import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
+import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -53,7 +53,7 @@ final class TransactionRows {
             TableFilter wanted,
             CatalogView present,
             ReadView view,
-            Changed first,
+            ChangeSet first,
             Consumer<Object> to) {
         this.changes = changes;
         this.wanted = wanted;
@@ -73,7 +73,7 @@ final class TransactionRows {
         }
     }
 
-    private static boolean changesCatalog(Changed first) {
+    private static boolean changesCatalog(ChangeSet first) {
         for (var touched : first.touched()) {
             if (touched.key().equals(CatalogKeys.EPOCH)) {
                 return true;
@@ -86,7 +86,7 @@ final class TransactionRows {
     }
 
     /// Whether the rows of one key are complete; else it goes on with the same key.
-    boolean take(ReadView view, Changed part, Touched touched, long bytesMax) {
+    boolean take(ReadView view, ChangeSet part, KeyChange touched, long bytesMax) {
         var key = touched.key();
         if (key.bytes()[0] == Keyspace.TABLE) {
             row(view, part, touched);
@@ -105,7 +105,7 @@ final class TransactionRows {
     }
 
     private void add(
-            Changed part,
+            ChangeSet part,
             String operation,
             ChangeFormat table,
             @Nullable Version old,
@@ -127,7 +127,7 @@ final class TransactionRows {
         return lastForm;
     }
 
-    private void row(ReadView view, Changed part, Touched touched) {
+    private void row(ReadView view, ChangeSet part, KeyChange touched) {
         var key = touched.key();
         int storage = ByteBuffer.wrap(key.bytes()).getInt(1);
         var form = whole.contains(storage) ? null : wanted(storage);
@@ -142,7 +142,7 @@ final class TransactionRows {
     }
 
     /// What became of the table, if this is the key of one.
-    private void table(Changed part, Key key) {
+    private void table(ChangeSet part, Key key) {
         int oid = CatalogKeys.relation(key);
         if (oid == 0 || !told.add(oid)) {
             return;
@@ -157,7 +157,7 @@ final class TransactionRows {
     }
 
     /// The rows of a new or emptied table that the transaction had stored ahead, with the others.
-    private boolean all(ReadView view, Changed part, byte[] range, long bytesMax) {
+    private boolean all(ReadView view, ChangeSet part, byte[] range, long bytesMax) {
         int storage = ByteBuffer.wrap(range).getInt(1);
         var form = wanted(storage);
         var table = forms.table(storage);

@@ -59,7 +59,7 @@ public interface ReplicatedStore {
     byte @Nullable [] record(byte[] key);
 
     /// Whether a key that existed at `revision` has never been deleted since.
-    boolean hasLasted(byte[] key, long revision);
+    boolean hasExistedSince(byte[] key, long revision);
 
     /// Estimates how many bytes the keys `from <= key < to` take on this node; 0 if unknown.
     long sizeOf(byte[] from, byte[] to);

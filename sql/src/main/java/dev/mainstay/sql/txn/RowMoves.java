@@ -122,13 +122,16 @@ public final class RowMoves {
         try (var view = replica.open()) {
             var note = view.history().firstWrittenAfter(Key.wrap(key(row)), from);
             if (note == null) {
-                return now != null && replica.hasLasted(row, from) ? null : new Move(null, from);
+                return now != null && replica.hasExistedSince(row, from)
+                        ? null
+                        : new Move(null, from);
             }
             boolean isMoved =
                     note.value().length > 0
                             && (from < view.historyFloor()
                                     || view.history()
-                                            .hasLasted(Key.wrap(row), from, note.modRevision()));
+                                            .hasExistedBetween(
+                                                    Key.wrap(row), from, note.modRevision()));
             return new Move(isMoved ? note.value() : null, note.modRevision());
         }
     }

@@ -262,8 +262,8 @@ public final class MemoryReplica implements ReplicatedStore {
     }
 
     @Override
-    public boolean hasLasted(byte[] key, long revision) {
-        return store.hasLasted(key, revision);
+    public boolean hasExistedSince(byte[] key, long revision) {
+        return store.hasExistedSince(key, revision);
     }
 
     @Override

@@ -3,37 +3,38 @@ package dev.mainstay.statemachine.apply;
 import dev.mainstay.statemachine.command.KvAnswer.Found;
 import org.jspecify.annotations.Nullable;
 
-/// How much memory the answer to one call may still take, and how many keys may be looked at for it
-/// while other entries wait. Nothing else limits what is read: a range may be larger than the
-/// process's memory. Confined to the thread that reads.
+/// Limits the memory of one request's answer, and the number of keys that it may scan while other
+/// entries wait to be applied. Nothing else bounds a read, and a range may be larger than the heap.
+/// Confined to the reading thread.
 public final class AnswerBudget {
 
     private static final long CALL_BYTES = 64L << 20;
 
-    /// For a transaction that is answered on the apply thread: the entries behind it wait.
+    /// The limit for one transaction that is answered on the apply thread, where later entries wait
+    /// for it.
     private static final long APPLY_BYTES = 4L << 20;
 
-    /// For all commands of an entry: their answers are there at the same time.
+    /// The limit for all commands of an entry, whose answers are in memory at the same time.
     private static final long ENTRY_BYTES = 32L << 20;
 
-    /// Keys that the commands of an entry may look at on the apply thread, all together and each of
-    /// them. A range with a limit looks at more keys than it returns, since it counts them to the
-    /// end.
+    /// How many keys the commands of one entry may scan on the apply thread. The next two constants
+    /// bound the share of one command. A range with a limit scans more keys than it returns,
+    /// because it counts them all.
     private static final long ENTRY_KEYS = 10_000;
 
     private static final long APPLY_KEYS_MAX = 1_000;
     private static final long APPLY_KEYS_MIN = 100;
 
-    /// What a key costs beside its bytes: the objects here and those of the response.
+    /// The overhead of one key: its objects here and in the response.
     private static final long KEY_BYTES = 250;
 
-    private final @Nullable AnswerBudget whole;
+    private final @Nullable AnswerBudget parent;
     private final long bytes;
     private long left;
     private long keysLeft;
 
-    private AnswerBudget(long bytes, long keys, @Nullable AnswerBudget whole) {
-        this.whole = whole;
+    private AnswerBudget(long bytes, long keys, @Nullable AnswerBudget parent) {
+        this.parent = parent;
         this.bytes = bytes;
         this.left = bytes;
         this.keysLeft = keys;
@@ -47,41 +48,41 @@ public final class AnswerBudget {
         return new AnswerBudget(ENTRY_BYTES, ENTRY_KEYS, null);
     }
 
-    /// The part of one command, if this is the room of an entry.
+    /// Returns one command's share of this entry-wide budget.
     AnswerBudget forCommand() {
         long keys = Math.clamp(keysLeft, APPLY_KEYS_MIN, APPLY_KEYS_MAX);
         return new AnswerBudget(APPLY_BYTES, keys, this);
     }
 
-    /// Counts a key that is looked at, be it a part of the answer or not.
-    void look() {
+    /// Counts a scanned key, whether or not it is returned.
+    void countScannedKey() {
         keysLeft--;
-        if (whole != null) {
-            whole.look();
+        if (parent != null) {
+            parent.countScannedKey();
         }
     }
 
-    /// Counts what becomes a part of the answer. False if the answer has outgrown its room: nothing
-    /// of it may be sent then.
-    public boolean take(Found found) {
+    /// Charges a key that becomes part of the answer. Returns false if the budget is exceeded; no
+    /// part of the answer may be sent then.
+    public boolean charge(Found found) {
         add(-bytes(found));
         return !isExceeded();
     }
 
-    /// Of something that was taken, and is not a part of the answer after all.
-    void giveBack(Found found) {
+    /// Refunds a key that was charged and then dropped from the answer.
+    void refund(Found found) {
         add(bytes(found));
     }
 
-    /// Nothing of the answer is kept.
-    void giveBackAll() {
+    /// Refunds everything, because the answer is discarded.
+    void refundAll() {
         add(bytes - left);
     }
 
     private void add(long count) {
         left += count;
-        if (whole != null) {
-            whole.add(count);
+        if (parent != null) {
+            parent.add(count);
         }
     }
 
@@ -90,6 +91,6 @@ public final class AnswerBudget {
     }
 
     public boolean isExceeded() {
-        return left < 0 || (whole != null && (keysLeft < 0 || whole.left < 0));
+        return left < 0 || (parent != null && (keysLeft < 0 || parent.left < 0));
     }
 }

@@ -2,7 +2,7 @@ package dev.mainstay.statemachine.apply;
 
 import java.io.Serial;
 
-/// What a transaction found does not fit into one answer ([AnswerBudget]).
+/// Thrown when the answer of a transaction exceeds its [AnswerBudget].
 public final class AnswerTooLargeException extends Exception {
 
     @Serial private static final long serialVersionUID = 1;

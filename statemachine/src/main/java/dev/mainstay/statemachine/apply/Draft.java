@@ -6,7 +6,7 @@ import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.Change;
 import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.mvcc.ChangeRows;
-import dev.mainstay.statemachine.mvcc.ChangeRows.Touched;
+import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
 import dev.mainstay.statemachine.mvcc.Hash64;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
@@ -28,12 +28,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The state as the entry that is being applied sees it: what is stored, with what the entry's
-/// earlier transactions and the present one wrote. Becomes one batch, or is thrown away. Apply
-/// thread.
+/// The state as the entry being applied sees it: the stored state, overlaid with the writes of the
+/// entry's commands so far. A draft becomes one batch, or is discarded. Apply thread only.
 final class Draft implements KvSpace {
 
-    /// Changes are kept to check ranges against for at least this many megabytes of LSN.
+    /// Changes are kept for at least this many megabytes of LSN, to validate the ranges that
+    /// commits have read.
     static final long RECENT_MEGABYTES = 64;
 
     private static final byte[] NOTHING = {};
@@ -48,14 +48,14 @@ final class Draft implements KvSpace {
     private final ChangeRows.Writer rows;
     private final List<RevisionChanges> revised = new ArrayList<>();
     private List<Change> changes = new ArrayList<>();
-    private final EntryBudget room = new EntryBudget();
+    private final EntryBudget budget = new EntryBudget();
     private final long micros;
 
     private boolean changesDefinitions;
     private long revision;
     private long lsn;
 
-    /// The LSN before the present command.
+    /// The LSN before the current command.
     private long begunAt;
 
     private long historyFloor;
@@ -68,7 +68,7 @@ final class Draft implements KvSpace {
 
     Draft(
             StateReader stored,
-            NewestVersions versions,
+            VersionCache versions,
             StateMetadata before,
             long leaderMicros,
             ByteBatch batch) {
@@ -113,9 +113,10 @@ final class Draft implements KvSpace {
         return revised;
     }
 
-    /// Whether the entry has room for a command that replaces or deletes so much.
+    /// Returns whether the [EntryBudget] has room for a command that overwrites or deletes this
+    /// many bytes.
     boolean hasRoom(long displacedBytes) {
-        return room.has(displacedBytes);
+        return budget.hasRoomFor(displacedBytes);
     }
 
     @Override
@@ -137,12 +138,12 @@ final class Draft implements KvSpace {
         }
     }
 
-    /// The first key in `range` changed by this entry after `since`, or null.
+    /// Returns the first key in `range` that this entry changed after revision `since`, or null.
     @Nullable Key firstChanged(KeyRange range, long since) {
         return keys.firstChanged(range, since);
     }
 
-    /// The revision of this entry's newest change of the key, or 0.
+    /// Returns the revision of this entry's newest change of the key, or 0.
     long changedAt(Key key) {
         return keys.changedAt(key);
     }
@@ -163,7 +164,7 @@ final class Draft implements KvSpace {
         var version = version(key, next, old, lease, value);
         leases.move(key, old == null ? 0 : old.lease(), lease);
         keys.write(key, next, version);
-        room.take(key, old);
+        budget.charge(key, old);
         changes.add(new Change(key, version, old));
         changesDefinitions |= Keyspace.isDefinition(key.bytes());
     }
@@ -178,7 +179,7 @@ final class Draft implements KvSpace {
                 : new Version(revision, old.createRevision(), old.version() + 1, lease, value);
     }
 
-    /// Of a key that exists.
+    /// Deletes a key, which must exist.
     @Override
     public void delete(Key key) {
         var old = keys.get(key);
@@ -187,17 +188,18 @@ final class Draft implements KvSpace {
         }
         leases.move(key, old.lease(), 0);
         keys.write(key, revision + 1, null);
-        room.take(key, old);
+        budget.charge(key, old);
         changes.add(new Change(key, null, old));
         changesDefinitions |= Keyspace.isDefinition(key.bytes());
     }
 
-    /// Whether this entry has written a key of the range.
+    /// Returns whether this entry has written a key in the range.
     boolean hasChanged(KeyRange range) {
         return keys.firstChanged(range, before.position().revision()) != null;
     }
 
-    /// Takes away SQL's rows in a range that this entry has not changed.
+    /// Deletes a range of SQL rows without keeping their history. This entry must not have changed
+    /// the range.
     void purge(KeyRange range) {
         var from = range.from().bytes();
         var to = Objects.requireNonNull(range.to(), "SQL's rows end before the last key").bytes();
@@ -224,20 +226,20 @@ final class Draft implements KvSpace {
         leases.grant(id, seconds);
     }
 
-    /// Deletes the keys of a lease, and the lease with the last of them. Those that would not fit
-    /// into memory are left, with a lease that has no time to live: then the answer is false, and
-    /// it must be ended again.
+    /// Deletes a lease and its keys, and returns true. If the keys do not all fit into this entry,
+    /// deletes some of them, sets the lease's TTL to 0 and returns false: the lease must then be
+    /// ended again.
     boolean endLease(long id) {
-        var hanging = leases.keys(id);
-        for (var key : hanging.keys()) {
-            if (!room.has(EntryBudget.bytes(key, keys.get(key)))) {
-                leases.leaveNoTime(id);
+        var attached = leases.keys(id);
+        for (var key : attached.keys()) {
+            if (!budget.hasRoomFor(EntryBudget.bytes(key, keys.get(key)))) {
+                leases.zeroTtl(id);
                 return false;
             }
             delete(key);
         }
-        if (!hanging.areAll()) {
-            leases.leaveNoTime(id);
+        if (!attached.areAll()) {
+            leases.zeroTtl(id);
             return false;
         }
         leases.end(id);
@@ -270,8 +272,8 @@ final class Draft implements KvSpace {
 
     void raiseHistoryFloor(long floor) {
         historyFloor = Math.max(historyFloor, Math.min(floor, Math.min(recentBound, revision)));
-        // Transactions are checked against changes of other keys only, so this floor may rise
-        // further.
+        // Commits are validated against non-KV keys only, so the KV floor may pass the recent
+        // bound.
         kvFloor = Math.max(kvFloor, Math.min(floor, revision));
     }
 
@@ -287,19 +289,19 @@ final class Draft implements KvSpace {
         return Math.toIntExact(++incarnation);
     }
 
-    /// Ends the present transaction: if it changed a key it has a revision of its own.
+    /// Ends the current transaction, which gets a new revision if it changed a key.
     Verdict finishTransaction(TxnId id, boolean branch) {
         if (changes.isEmpty()) {
             return new Verdict.Done(revision, branch);
         }
         revision++;
-        var touched = new ArrayList<Touched>(changes.size());
+        var touched = new ArrayList<KeyChange>(changes.size());
         for (var change : changes) {
             var old = change.before();
             long previous = old == null ? 0 : old.modRevision();
-            touched.add(new Touched(change.key(), change.now() != null, previous));
+            touched.add(new KeyChange(change.key(), change.now() != null, previous));
             if (old != null) {
-                end(change.key(), old, change.now() == null);
+                archiveVersion(change.key(), old, change.now() == null);
             }
         }
         rows.add(revision, lsn, new ChangeRows.Id(id.high(), id.low()), touched);
@@ -308,14 +310,14 @@ final class Draft implements KvSpace {
         return new Verdict.Committed(revision, branch);
     }
 
-    /// In the order of revisions: RocksDB does not search for the place of a row that follows the
-    /// last.
-    private void end(Key key, Version old, boolean isDeletion) {
+    /// Moves an overwritten or deleted version to `ended`. Rows arrive in revision order, so
+    /// RocksDB appends them without a search.
+    private void archiveVersion(Key key, Version old, boolean isDeletion) {
         batch.put(
                 ColumnFamily.ENDED,
                 VersionRecords.ended(revision, key),
                 VersionRecords.record(key, old));
-        if (VersionRecords.isNoted(revision, isDeletion)) {
+        if (VersionRecords.isIndexed(revision, isDeletion)) {
             batch.put(ColumnFamily.ENDED_KEY, VersionRecords.endedKey(key, revision), NOTHING);
         }
     }
@@ -324,19 +326,19 @@ final class Draft implements KvSpace {
         verdictSum += Hash64.of(Hash64.of(id.high(), id.low()), verdict);
     }
 
-    /// The command's bytes count, whatever became of it.
+    /// Advances the LSN by the command's size, whatever its verdict will be.
     void beginCommand(int bytes) {
         begunAt = lsn;
         lsn += bytes;
     }
 
-    /// The present command is larger by its parts.
+    /// Advances the LSN by the size of the current command's staged parts.
     void addParts(long bytes) {
         lsn += bytes;
     }
 
-    /// Remembers at which revision each megabyte of LSN ended; the bound of recent changes is the
-    /// one of 64 megabytes ago.
+    /// Records the revision at each megabyte of LSN that the command crossed, and moves the recent
+    /// bound to the revision of 64 megabytes ago.
     void endCommand() {
         long reached = lsn >> 20;
         for (long ended = (begunAt >> 20) + 1; ended <= reached; ended++) {
@@ -362,7 +364,7 @@ final class Draft implements KvSpace {
         return MetaRows.number(row);
     }
 
-    /// Puts everything into the batch.
+    /// Writes the draft into the batch, and returns the new metadata.
     StateMetadata finish(long index, long term) {
         keys.finish(batch);
         leases.finish(batch);
@@ -375,7 +377,7 @@ final class Draft implements KvSpace {
                 batch.put(ColumnFamily.META, MetaRows.setting(name), stripped);
             }
         });
-        var marks =
+        var metadata =
                 new StateMetadata(
                         new Position(index, term, revision, lsn, micros),
                         new StateMetadata.Floors(historyFloor, kvFloor, outcomeFloor),
@@ -386,7 +388,7 @@ final class Draft implements KvSpace {
                         before.cursors(),
                         incarnation,
                         recentBound);
-        batch.put(ColumnFamily.META, MetaRows.marks(), marks.encode());
-        return marks;
+        batch.put(ColumnFamily.META, MetaRows.metadata(), metadata.encode());
+        return metadata;
     }
 }

@@ -4,16 +4,17 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Version;
 import org.jspecify.annotations.Nullable;
 
-/// The memory for old versions that one entry replaces or deletes.
+/// Limits the bytes of the old versions that one entry overwrites or deletes.
 ///
-/// They go to the history in one batch, which takes four times as much, and their keys are in up to
-/// six rows each: an entry that does not fit would end every member, and again after each start.
-/// Part of the transition: the same for all members. Apply thread.
+/// These versions move to the history in one batch, which takes four times their size in memory,
+/// and each key appears in up to six rows. An entry that exhausted the heap would crash every
+/// member, and again at each restart. The limit affects verdicts, so it must be the same on all
+/// members. Apply thread only.
 final class EntryBudget {
 
     static final long BYTES_MAX = 64L << 20;
 
-    /// What each key costs beside its bytes.
+    /// The overhead of one key.
     private static final long KEY_BYTES = 200;
 
     private static final long ROWS_OF_KEY = 6;
@@ -24,12 +25,12 @@ final class EntryBudget {
         return old == null ? 0 : KEY_BYTES + ROWS_OF_KEY * key.length() + old.value().length;
     }
 
-    /// Whatever comes first fits.
-    boolean has(long bytes) {
+    /// Returns whether `bytes` more fit. The first request always fits.
+    boolean hasRoomFor(long bytes) {
         return taken == 0 || taken + bytes <= BYTES_MAX;
     }
 
-    void take(Key key, @Nullable Version old) {
+    void charge(Key key, @Nullable Version old) {
         taken += bytes(key, old);
     }
 }

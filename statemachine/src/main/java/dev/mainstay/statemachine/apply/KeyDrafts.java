@@ -18,37 +18,36 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that one entry has read or written, over the stored state: each stored version is read
-/// once, and what the entry's transactions wrote is kept per revision until all is put in the
-/// batch. Apply thread.
+/// The part of a [KeyDraft] that holds keys. It caches the stored versions that the entry has read,
+/// and keeps the entry's writes per revision until they go into the batch. Apply thread only.
 final class KeyDrafts {
 
     /// Later than every revision.
     static final long NOW = Long.MAX_VALUE;
 
-    /// Versions that were only read are kept, so that they need not be read again, but only up to
-    /// this size: a command that is refused in the end may have read more than fits into memory.
-    private static final long LOOKED_AT_BYTES_MAX = 8L << 20;
+    /// Limits the cache of versions that were only read. A command that fails in the end may have
+    /// read more than fits into memory.
+    private static final long READ_ONLY_BYTES_MAX = 8L << 20;
 
     private final StateReader stored;
-    private final NewestVersions versions;
+    private final VersionCache versions;
     private final long storedRevision;
-    private final Map<Key, Draft> drafts = new LinkedHashMap<>();
+    private final Map<Key, KeyDraft> drafts = new LinkedHashMap<>();
 
-    /// The same, sorted. Made when somebody asks for a range, since most entries write single keys
-    /// only.
-    private @Nullable TreeMap<Key, Draft> sorted;
+    /// A sorted copy of [#drafts], built at the first range access, since most entries touch single
+    /// keys only.
+    private @Nullable TreeMap<Key, KeyDraft> sorted;
 
-    /// What the entry has taken away as a whole.
+    /// The ranges that this entry has purged.
     private final List<KeyRange> purged = new ArrayList<>(0);
 
-    /// Of those that were read and not written.
-    private long lookedAtBytes;
+    /// The size of the versions that were read and not written.
+    private long readOnlyBytes;
 
     private long kvSum;
     private long othersSum;
 
-    KeyDrafts(StateReader stored, NewestVersions versions, long storedRevision) {
+    KeyDrafts(StateReader stored, VersionCache versions, long storedRevision) {
         this.stored = stored;
         this.versions = versions;
         this.storedRevision = storedRevision;
@@ -58,13 +57,13 @@ final class KeyDrafts {
         return draft(key).at(NOW);
     }
 
-    /// The revision of the newest change of the key by this entry, or 0.
+    /// Returns the revision of this entry's newest change of the key, or 0.
     long changedAt(Key key) {
         var draft = drafts.get(key);
         return draft == null || draft.newest == null ? 0 : draft.newest.revision;
     }
 
-    /// The first key in `range` that the entry itself changed after `revision`, or null.
+    /// Returns the first key in `range` that this entry changed after `revision`, or null.
     @Nullable Key firstChanged(KeyRange range, long revision) {
         for (var entry : within(range).entrySet()) {
             var newest = entry.getValue().newest;
@@ -75,27 +74,29 @@ final class KeyDrafts {
         return null;
     }
 
-    /// Null deletes. A revision writes a key at most once.
+    /// Writes a version, or deletes the key if `version` is null. A revision writes a key at most
+    /// once.
     void write(Key key, long revision, @Nullable Version version) {
         var draft = draft(key);
         if (draft.newest == null) {
-            lookedAtBytes -= EntryBudget.bytes(key, draft.stored);
+            readOnlyBytes -= EntryBudget.bytes(key, draft.stored);
         }
         assert draft.newest == null || draft.newest.revision < revision
                 : key + " twice at revision " + revision;
-        draft.newest = new Step(revision, version, draft.newest);
+        draft.newest = new PendingWrite(revision, version, draft.newest);
     }
 
-    /// From now on nothing is stored there. Only [#get] knows: nobody walks over SQL's rows here.
+    /// Marks a range as empty. Only [#get] honours the mark, which is enough because apply never
+    /// scans SQL rows.
     void purge(KeyRange range) {
         purged.add(range);
         drafts.keySet().removeIf(range::contains);
         sorted = null;
-        versions.forget(range);
+        versions.evict(range);
     }
 
-    /// Walks the keys in ascending order as `revision` saw them, which is not below the stored one.
-    /// The visitor must not read or write drafts.
+    /// Scans the keys in ascending order as of `revision`, which must be at least the stored
+    /// revision. The visitor must not read or write drafts.
     void scan(KeyRange range, long revision, Visitor visitor) {
         assert revision >= storedRevision : revision + " lies before " + storedRevision;
         if (range.isOneKey()) {
@@ -120,22 +121,22 @@ final class KeyDrafts {
         }
     }
 
-    /// Keys held in memory.
+    /// Returns the number of keys held in memory.
     int size() {
         return drafts.size();
     }
 
-    /// What the entry adds to the sum over KV keys; valid after [#finish].
+    /// Returns the entry's contribution to the hash sum over KV keys. Valid after [#finish].
     long kvSum() {
         return kvSum;
     }
 
-    /// What the entry adds to the sum over all other keys; valid after [#finish].
+    /// Returns the entry's contribution to the hash sum over all other keys. Valid after [#finish].
     long othersSum() {
         return othersSum;
     }
 
-    private void finish(Key key, Draft draft, Step newest, ByteBatch batch) {
+    private void finish(Key key, KeyDraft draft, PendingWrite newest, ByteBatch batch) {
         var version = newest.version;
         versions.write(key, version);
         if (version != null) {
@@ -153,15 +154,15 @@ final class KeyDrafts {
         }
     }
 
-    private Draft draft(Key key) {
+    private KeyDraft draft(Key key) {
         var draft = drafts.get(key);
         if (draft == null) {
-            draft = new Draft(isPurged(key) ? null : versions.get(key));
-            lookedAtBytes += EntryBudget.bytes(key, draft.stored);
-            if (lookedAtBytes > LOOKED_AT_BYTES_MAX) {
+            draft = new KeyDraft(isPurged(key) ? null : versions.get(key));
+            readOnlyBytes += EntryBudget.bytes(key, draft.stored);
+            if (readOnlyBytes > READ_ONLY_BYTES_MAX) {
                 drafts.values().removeIf(other -> other.newest == null);
                 sorted = null;
-                lookedAtBytes = EntryBudget.bytes(key, draft.stored);
+                readOnlyBytes = EntryBudget.bytes(key, draft.stored);
             }
             drafts.put(key, draft);
             if (sorted != null) {
@@ -175,7 +176,7 @@ final class KeyDrafts {
         return !purged.isEmpty() && purged.stream().anyMatch(range -> range.contains(key));
     }
 
-    private NavigableMap<Key, Draft> within(KeyRange range) {
+    private NavigableMap<Key, KeyDraft> within(KeyRange range) {
         if (range.isEmpty()) {
             return new TreeMap<>();
         }
@@ -188,13 +189,13 @@ final class KeyDrafts {
                 : sorted.subMap(range.from(), true, to, false);
     }
 
-    /// One key: what is stored, and what the entry made of it.
-    private static final class Draft {
+    /// One key's stored version, and the entry's writes to the key, newest first.
+    private static final class KeyDraft {
 
         private final @Nullable Version stored;
-        private @Nullable Step newest;
+        private @Nullable PendingWrite newest;
 
-        private Draft(@Nullable Version stored) {
+        private KeyDraft(@Nullable Version stored) {
             this.stored = stored;
         }
 
@@ -207,5 +208,6 @@ final class KeyDrafts {
         }
     }
 
-    private record Step(long revision, @Nullable Version version, @Nullable Step older) {}
+    private record PendingWrite(
+            long revision, @Nullable Version version, @Nullable PendingWrite older) {}
 }

@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out a KV transaction as etcd does, in three steps that must not be mixed:
+/// Executes a KV transaction as etcd does, in three separate phases:
 ///
-/// 1. [#choose] fixes the path: all compares, also those of transactions inside, see the state
-///    before the whole.
+/// 1. [#choose] selects the branches. All compares, nested ones included, see the state before the
+///    transaction.
 /// 2. [#check] finds the first error on that path, before anything is written.
-/// 3. [#run] carries out the steps in order; a range sees what earlier steps wrote.
+/// 3. [#run] executes the operations in order. A range sees the writes of earlier operations.
 final class KvProgram {
 
     private static final byte[] NO_VALUE = {};
@@ -33,7 +33,7 @@ final class KvProgram {
         this.space = space;
     }
 
-    /// A branch taken; `inner` has one path for each transaction among `ops`, in order.
+    /// The chosen branch. `inner` has one path for each nested transaction in `ops`, in order.
     record Path(boolean succeeded, List<KvOp> ops, List<Path> inner) {}
 
     Path choose(KvTxn txn) {
@@ -78,7 +78,7 @@ final class KvProgram {
         return state[0] ? state[1] : Comparison.holds(compare, null);
     }
 
-    /// The first thing that forbids `path`, or null. Puts are looked at before ranges, as in etcd.
+    /// Returns the first error on `path`, or null. Puts are checked before ranges, as in etcd.
     @Nullable Failure check(Path path) {
         boolean isOneStep = path.ops.size() == 1 && path.inner.isEmpty();
         if (!isOneStep && hasDuplicates(path)) {
@@ -94,13 +94,13 @@ final class KvProgram {
         return displacedBytes > EntryBudget.BYTES_MAX ? Failure.REQUEST_TOO_LARGE : null;
     }
 
-    /// Old versions that the path which was checked last replaces or deletes. It is 0 for a single
-    /// step on one key, which is no more than a request holds.
+    /// Returns the bytes of old versions that the last checked path overwrites or deletes. A single
+    /// operation on one key counts as 0, since one value is no larger than a request.
     long displacedBytes() {
         return displacedBytes;
     }
 
-    /// Stops at the limit, since each step may walk over many keys.
+    /// Stops counting at the limit, since each operation may scan many keys.
     private long displacedBytes(Path path) {
         long bytes = 0;
         for (int i = 0; i < path.inner.size() && bytes <= EntryBudget.BYTES_MAX; i++) {
@@ -125,7 +125,7 @@ final class KvProgram {
         return EntryBudget.bytes(key, space.get(key));
     }
 
-    /// Those beyond the limit are not looked at.
+    /// Stops scanning at the limit.
     private long bytes(KeyRange range) {
         var sum = new long[1];
         space.scan(
@@ -185,8 +185,8 @@ final class KvProgram {
         return revision > 0 && revision < space.kvFloor() ? Failure.COMPACTED : null;
     }
 
-    /// Whether a key would be put twice, or put and deleted. The front door refuses that; here it
-    /// only has to have the same answer everywhere.
+    /// Returns whether a key would be put twice, or both put and deleted. The etcd API rejects such
+    /// requests earlier; this check only has to be deterministic.
     private static boolean hasDuplicates(Path path) {
         var puts = new TreeSet<Key>();
         var deletes = new ArrayList<KeyRange>();
@@ -222,39 +222,39 @@ final class KvProgram {
         return false;
     }
 
-    /// One answer per step, or none at all if nobody wants them: then there is no `room`. What
-    /// exceeds it is not complete.
-    List<KvAnswer> run(Path path, @Nullable AnswerBudget room) {
+    /// Executes the path and returns one answer per operation. A null `budget` means that no client
+    /// waits, and no answers are built. If the budget is exceeded, the answers are incomplete.
+    List<KvAnswer> run(Path path, @Nullable AnswerBudget budget) {
         List<KvAnswer> answers =
-                room == null ? List.<KvAnswer>of() : new ArrayList<>(path.ops.size());
+                budget == null ? List.<KvAnswer>of() : new ArrayList<>(path.ops.size());
         int inner = 0;
         for (var op : path.ops) {
             switch (op) {
                 case KvOp.Put put -> {
                     var previous = put(put);
-                    if (room != null) {
+                    if (budget != null) {
                         var shown = put.wantsPrevious() ? previous : null;
-                        take(shown == null ? List.of() : List.of(shown), room);
+                        take(shown == null ? List.of() : List.of(shown), budget);
                         answers.add(new KvAnswer.Put(shown));
                     }
                 }
                 case KvOp.Delete delete -> {
                     var previous = delete(delete.range());
-                    if (room != null) {
+                    if (budget != null) {
                         List<Found> shown = delete.wantsPrevious() ? previous : List.<Found>of();
-                        take(shown, room);
+                        take(shown, budget);
                         answers.add(new KvAnswer.Delete(previous.size(), shown));
                     }
                 }
                 case KvOp.Range range -> {
-                    if (room != null) {
-                        answers.add(range(range, room));
+                    if (budget != null) {
+                        answers.add(range(range, budget));
                     }
                 }
                 case KvOp.Txn _ -> {
                     var innerPath = path.inner.get(inner++);
-                    var innerAnswers = run(innerPath, room);
-                    if (room != null) {
+                    var innerAnswers = run(innerPath, budget);
+                    if (budget != null) {
                         answers.add(new KvAnswer.Txn(innerPath.succeeded, innerAnswers));
                     }
                 }
@@ -263,9 +263,9 @@ final class KvProgram {
         return answers;
     }
 
-    private static void take(List<Found> shown, AnswerBudget room) {
+    private static void take(List<Found> shown, AnswerBudget budget) {
         for (var one : shown) {
-            room.take(one);
+            budget.charge(one);
         }
     }
 
@@ -297,10 +297,10 @@ final class KvProgram {
         return doomed;
     }
 
-    private KvAnswer.Range range(KvOp.Range op, AnswerBudget room) {
+    private KvAnswer.Range range(KvOp.Range op, AnswerBudget budget) {
         return RangeRead.answer(
                 op,
-                room,
+                budget,
                 visitor -> {
                     if (op.revision() > 0) {
                         space.scanAt(op.range(), op.revision(), visitor);
@@ -310,7 +310,7 @@ final class KvProgram {
                 });
     }
 
-    /// One compare against one version, null for an absent key.
+    /// Evaluates one compare against one version, which is null for an absent key.
     private static final class Comparison {
 
         static boolean holds(KvCompare compare, @Nullable Version version) {

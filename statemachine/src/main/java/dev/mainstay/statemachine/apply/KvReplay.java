@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the answers of a KV transaction again that was carried out before, from the state that it
-/// saw then. Changes nothing; any thread.
+/// Recomputes the answers of an already applied KV transaction, by running it again on the revision
+/// that it saw. Writes nothing to the store, and runs on any thread.
 public final class KvReplay implements KvSpace {
 
     private final ReadView view;
     private final long base;
 
-    /// What the transaction wrote so far; an empty array of versions is a deletion.
+    /// The transaction's writes so far. An empty array marks a deletion.
     private final TreeMap<Key, Version[]> written = new TreeMap<>();
 
     private KvReplay(ReadView view, long base) {
@@ -28,9 +28,10 @@ public final class KvReplay implements KvSpace {
         this.base = base;
     }
 
-    /// One answer per step of the branch that `verdict` says was taken; none if it failed.
+    /// Returns one answer per operation of the branch that `verdict` names, or none if the
+    /// transaction failed.
     ///
-    /// @throws CompactedException the state that it saw lies below the KV floor
+    /// @throws CompactedException if the revision that the transaction saw is below the KV floor
     public static List<KvAnswer> answers(ReadView view, KvTxn txn, Verdict verdict)
             throws CompactedException, AnswerTooLargeException, OtherTransactionException {
         return switch (verdict) {
@@ -58,12 +59,13 @@ public final class KvReplay implements KvSpace {
             throw new OtherTransactionException(txn.id());
         }
         if (program.check(path) != null) {
-            // It passed then: a range of the past has been compacted since.
+            // The check passed originally, so a revision that the transaction reads has been
+            // compacted since.
             throw new CompactedException(view.kvFloor());
         }
-        var room = AnswerBudget.ofCall();
-        var answers = program.run(path, room);
-        if (room.isExceeded()) {
+        var budget = AnswerBudget.ofCall();
+        var answers = program.run(path, budget);
+        if (budget.isExceeded()) {
             throw new AnswerTooLargeException();
         }
         return answers;
@@ -111,7 +113,7 @@ public final class KvReplay implements KvSpace {
         view.scan(range, revision, false, visitor);
     }
 
-    /// It was there when the transaction was carried out.
+    /// Returns true, because the lease existed when the transaction was applied.
     @Override
     public boolean hasLease(long id) {
         return true;

@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 /// The state that a [KvProgram] reads and writes. A visitor must not write.
 interface KvSpace {
 
-    /// The newest revision before the program.
+    /// Returns the newest revision before the transaction.
     long revision();
 
     long kvFloor();
 
     @Nullable Version get(Key key);
 
-    /// Walks the keys in order, with what the program itself wrote.
+    /// Scans the keys in order, including the transaction's own writes.
     void scan(KeyRange range, Visitor visitor);
 
-    /// Walks the keys in order as of `revision`, at most [#revision].
+    /// Scans the keys in order as of `revision`, which is at most [#revision].
     void scanAt(KeyRange range, long revision, Visitor visitor);
 
     boolean hasLease(long id);

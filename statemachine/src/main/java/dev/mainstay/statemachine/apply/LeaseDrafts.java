@@ -11,14 +11,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The leases that one entry has looked at or changed, and the keys that it hung on them or took
-/// off, over the stored ones. Apply thread.
+/// The part of a [Draft] that holds leases: the leases that the entry has read or changed, and the
+/// keys that it attached or detached. Apply thread only.
 final class LeaseDrafts {
 
     private static final byte[] NOTHING = {};
-    private static final long NONE = Applied.ENDED;
+    private static final long NONE = AppliedEntry.ENDED;
 
-    /// Looked at together: there may be millions.
+    /// How many keys of a lease are loaded at once. A lease may have millions.
     private static final int KEYS_MAX = 100_000;
 
     private static final long KEY_BYTES_MAX = 16L << 20;
@@ -30,7 +30,7 @@ final class LeaseDrafts {
 
     private final TreeSet<Long> changed = new TreeSet<>();
 
-    /// Per lease, whether a key hangs on it now.
+    /// By lease, the keys that the entry attached (true) or detached (false).
     private final TreeMap<Long, TreeMap<Key, Boolean>> keys = new TreeMap<>();
 
     private long sum;
@@ -55,12 +55,12 @@ final class LeaseDrafts {
         changed.add(lease);
     }
 
-    void leaveNoTime(long lease) {
+    void zeroTtl(long lease) {
         sum -= Hash64.ofLease(lease, seconds(lease));
         grant(lease, 0);
     }
 
-    /// The key leaves lease `from` for lease `to`; 0 is none.
+    /// Moves a key from lease `from` to lease `to`. The id 0 means no lease.
     void move(Key key, long from, long to) {
         if (from == to) {
             return;
@@ -73,16 +73,16 @@ final class LeaseDrafts {
         }
     }
 
-    /// Some keys of a lease, and whether they are all.
-    record Hanging(List<Key> keys, boolean areAll) {}
+    /// Some keys of a lease, and whether the list is complete.
+    record AttachedKeys(List<Key> keys, boolean areAll) {}
 
-    Hanging keys(long lease) {
+    AttachedKeys keys(long lease) {
         var known = stored.leaseKeys(lease, KEYS_MAX, KEY_BYTES_MAX);
         var all = new TreeSet<>(known);
         var moved = keys.get(lease);
         if (moved != null) {
-            moved.forEach((key, hangs) -> {
-                if (hangs) {
+            moved.forEach((key, isAttached) -> {
+                if (isAttached) {
                     all.add(key);
                 } else {
                     all.remove(key);
@@ -92,7 +92,7 @@ final class LeaseDrafts {
         boolean areAll =
                 known.size() < KEYS_MAX
                         && known.stream().mapToLong(Key::length).sum() < KEY_BYTES_MAX;
-        return new Hanging(List.copyOf(all), areAll);
+        return new AttachedKeys(List.copyOf(all), areAll);
     }
 
     void finish(ByteBatch batch) {
@@ -105,9 +105,9 @@ final class LeaseDrafts {
             }
         }
         keys.forEach((lease, moved) ->
-                moved.forEach((key, hangs) -> {
+                moved.forEach((key, isAttached) -> {
                     var row = LeaseRows.key(lease, key);
-                    if (hangs) {
+                    if (isAttached) {
                         batch.put(ColumnFamily.LEASE, row, NOTHING);
                     } else {
                         batch.delete(ColumnFamily.LEASE, row);
@@ -115,14 +115,14 @@ final class LeaseDrafts {
                 }));
     }
 
-    /// The leases that the entry granted, with their seconds, or ended.
+    /// Returns the leases that the entry granted, with their TTLs, or ended.
     SortedMap<Long, Long> changes() {
         var changes = new TreeMap<Long, Long>();
         changed.forEach(lease -> changes.put(lease, seconds(lease)));
         return changes;
     }
 
-    /// What the entry adds to the sum over leases.
+    /// Returns the entry's contribution to the hash sum over leases.
     long sum() {
         return sum;
     }

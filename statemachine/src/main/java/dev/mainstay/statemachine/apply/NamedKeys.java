@@ -7,7 +7,7 @@ import dev.mainstay.statemachine.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What commands say they will read or write: single keys, and ranges of more.
+/// The single keys and the ranges that commands will read or write, collected for read-ahead.
 public record NamedKeys(List<Key> keys, List<KeyRange> ranges) {
 
     public static NamedKeys of(List<Command> commands) {

@@ -3,7 +3,7 @@ package dev.mainstay.statemachine.apply;
 import dev.mainstay.statemachine.command.TxnId;
 import java.io.Serial;
 
-/// What was carried out under an id is not the transaction that came with it now.
+/// Thrown when a transaction reuses the id of a different transaction that was already applied.
 public final class OtherTransactionException extends Exception {
 
     @Serial private static final long serialVersionUID = 1;

@@ -13,14 +13,16 @@ import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The verdicts given so far, by transaction id. Apply thread.
+/// Stores verdicts by transaction id, so that a retried command is applied only once. Apply thread
+/// only.
 ///
-/// - Ids of one entry that follow each other share a row: its key is the first id, its value the
-///   entry's last revision and their verdicts. What was given below the outcome floor counts as
-///   forgotten, whether or not this member has collected it yet. Other rows of node-made ids never
-///   overlap, so an id lies in the one with the greatest first id that is not above it, or nowhere.
-/// - An id made by a node whose counter is above all that were stored for its incarnation is
-///   certainly not stored; that, and nothing else, is concluded from memory.
+/// - Consecutive ids of one entry share a row. Its key is the first id; its value is the entry's
+///   last revision and the verdicts.
+/// - A row below the outcome floor counts as deleted, whether or not this member has collected it.
+///   The other rows of node-generated ids never overlap, so an id can only be in the last row that
+///   starts at or before it.
+/// - A node-generated id whose counter exceeds every stored counter of its incarnation cannot be
+///   stored. That is the only conclusion drawn from memory.
 public final class Outcomes {
 
     private static final long COUNTER_MASK = (1L << TxnId.COUNTER_BITS) - 1;
@@ -39,16 +41,17 @@ public final class Outcomes {
         this.rows = rows;
     }
 
-    /// What was stored of a transaction in a state that is not being changed. Any thread.
+    /// Looks up a transaction's verdict in a snapshot. Runs on any thread.
     public static @Nullable Verdict stored(ByteReader rows, TxnId id, long floor) {
         return new Outcomes(rows).find(id, floor);
     }
 
-    /// @param floor what was given before this revision is forgotten
+    /// Returns the verdict for `id`, or null. Verdicts older than revision `floor` count as
+    /// forgotten.
     @Nullable Verdict find(TxnId id, long floor) {
         var verdict = fresh.get(id);
         if (verdict == null) {
-            verdict = id.isMadeByNode() ? storedByNode(id, floor) : storedByClient(id, floor);
+            verdict = id.isNodeGenerated() ? storedByNode(id, floor) : storedByClient(id, floor);
         }
         return verdict == null ? null : VerdictCodec.decode(verdict);
     }
@@ -57,13 +60,14 @@ public final class Outcomes {
         fresh.put(id, verdict);
     }
 
-    /// Puts the entry's verdicts into the batch; their age is `revision`, the entry's last.
+    /// Puts the entry's verdicts into the batch, stamped with `revision`, the entry's last
+    /// revision.
     void finish(long revision, long index, ByteBatch batch) {
         if (fresh.isEmpty()) {
             return;
         }
         var age = new ByteSink(16);
-        var run = new Run(batch, revision);
+        var run = new RowBuilder(batch, revision);
         for (var entry : fresh.entrySet()) {
             if (!run.add(entry.getKey(), entry.getValue())) {
                 run.finish();
@@ -76,10 +80,10 @@ public final class Outcomes {
                 ColumnFamily.OUTCOME_AGE, MetaRows.outcomeAge(revision, index), age.toByteArray());
     }
 
-    /// The batch was written.
+    /// Updates the cached counters after the batch was written.
     void settle() {
         for (var id : fresh.keySet()) {
-            if (id.isMadeByNode()) {
+            if (id.isNodeGenerated()) {
                 greatest.computeIfPresent(
                         incarnation(id), (_, counter) -> Math.max(counter, counter(id)));
             }
@@ -90,7 +94,7 @@ public final class Outcomes {
         }
     }
 
-    /// The batch was not written.
+    /// Drops the entry's verdicts, because the batch was not written.
     void discard() {
         fresh.clear();
     }
@@ -115,17 +119,18 @@ public final class Outcomes {
         return row == null || row.revision() < floor ? null : row.verdict(0);
     }
 
-    /// @param first the low half of the row's first id
-    private record Placed(long first, OutcomeRow row) {}
+    /// A row of `outcome`, with the low half of its first id.
+    private record KeyedRow(long first, OutcomeRow row) {}
 
-    /// The row with the greatest first id up to `id`, within its incarnation.
-    private @Nullable Placed lastRow(TxnId id, long floor) {
+    /// Returns the last row at or above the floor that starts at or before `id`, within the same
+    /// incarnation.
+    private @Nullable KeyedRow lastRow(TxnId id, long floor) {
         var from = firstOfIncarnation(id);
         try (var last = rows.scan(ColumnFamily.OUTCOME, key(from), successor(id), true)) {
             while (last.next()) {
                 var row = OutcomeRow.decode(last.value());
                 if (row.revision() >= floor) {
-                    return new Placed(low(last.key()), row);
+                    return new KeyedRow(low(last.key()), row);
                 }
             }
             return null;
@@ -158,8 +163,8 @@ public final class Outcomes {
         return source.int64();
     }
 
-    /// Gathers ids that follow each other into one row.
-    private static final class Run {
+    /// Collects consecutive ids into one row.
+    private static final class RowBuilder {
 
         private final ByteBatch batch;
         private final long revision;
@@ -167,7 +172,7 @@ public final class Outcomes {
         private @Nullable TxnId first;
         private long count;
 
-        private Run(ByteBatch batch, long revision) {
+        private RowBuilder(ByteBatch batch, long revision) {
             this.batch = batch;
             this.revision = revision;
         }
@@ -182,8 +187,8 @@ public final class Outcomes {
         private boolean add(TxnId id, byte[] verdict) {
             boolean follows =
                     first != null
-                            && id.isMadeByNode()
-                            && first.isMadeByNode()
+                            && id.isNodeGenerated()
+                            && first.isNodeGenerated()
                             && id.low() == first.low() + count
                             && counter(id) != 0;
             if (follows) {

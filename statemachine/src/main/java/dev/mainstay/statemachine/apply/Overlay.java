@@ -9,8 +9,8 @@ import java.util.NavigableMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Lets what a transaction wrote take the place of what is stored, in one walk in key order: give
-/// it to the walk over the stored keys as the visitor, then call [#finish].
+/// Merges a transaction's own writes into a scan of the stored keys, in key order. Pass the overlay
+/// to the scan as its visitor, then call [#finish].
 final class Overlay<T> implements Visitor {
 
     private final Iterator<Map.Entry<Key, T>> written;
@@ -19,7 +19,7 @@ final class Overlay<T> implements Visitor {
     private Map.@Nullable Entry<Key, T> next;
     private boolean wantsMore = true;
 
-    /// @param version null for a deleted key
+    /// @param version extracts the written version, which is null for a deleted key
     Overlay(NavigableMap<Key, T> written, Function<T, @Nullable Version> version, Visitor visitor) {
         this.written = written.entrySet().iterator();
         this.version = version;

@@ -16,28 +16,29 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What a KV range answers, whatever it walks over: filters, order, limit and count as in etcd. The
-/// count is that of all keys in the range; limit and filters do not touch it.
+/// Computes the answer of a KV range from a scan, with etcd's filters, sort order, limit and count.
+/// The count covers all keys in the range, regardless of limit and filters.
 public final class RangeRead implements ReadView.Visitor {
 
     private final KvOp.Range op;
-    private final AnswerBudget room;
+    private final AnswerBudget budget;
 
-    /// In the order asked for, never more than the limit: there may be millions behind it.
+    /// The matches in the requested order. Never more than the limit, since the range may have
+    /// millions.
     private final Collection<Found> found;
 
-    /// The same as `found` if the order asked for is not that of the walk.
+    /// The same collection as `found` if the requested order is not the scan order; else null.
     private final @Nullable TreeSet<Found> sorted;
 
-    /// Asked to sort by something, but in no order, etcd does so with one key more than the limit.
+    /// Given a sort target but no sort order, etcd sorts only the first `limit + 1` keys.
     private final long sortedMax;
 
     private long passed;
     private long count;
 
-    private RangeRead(KvOp.Range op, AnswerBudget room) {
+    private RangeRead(KvOp.Range op, AnswerBudget budget) {
         this.op = op;
-        this.room = room;
+        this.budget = budget;
         boolean isWalkInOrder =
                 op.sortTarget() == SortTarget.KEY && op.sortOrder() != SortOrder.DESCEND;
         this.sorted = isWalkInOrder ? null : new TreeSet<>(order(op));
@@ -48,17 +49,17 @@ public final class RangeRead implements ReadView.Visitor {
         this.found = sorted == null ? new ArrayList<>() : sorted;
     }
 
-    /// Answers `op` as of `revision` from a view. The caller has compared `revision` with the
-    /// view's KV floor and position. An answer that exceeds `room` is not complete.
+    /// Answers `op` from a view as of `revision`, which the caller has checked against the view's
+    /// KV floor and position. If the budget is exceeded, the answer is incomplete.
     public static KvAnswer.Range answer(
-            KvOp.Range op, ReadView view, long revision, AnswerBudget room) {
-        return answer(op, room, visitor -> walk(op, view, revision, visitor));
+            KvOp.Range op, ReadView view, long revision, AnswerBudget budget) {
+        return answer(op, budget, visitor -> walk(op, view, revision, visitor));
     }
 
-    /// `scan` walks over the keys of the range in ascending order.
+    /// Answers `op` from `scan`, which visits the keys of the range in ascending order.
     static KvAnswer.Range answer(
-            KvOp.Range op, AnswerBudget room, Consumer<ReadView.Visitor> scan) {
-        var read = new RangeRead(op, room);
+            KvOp.Range op, AnswerBudget budget, Consumer<ReadView.Visitor> scan) {
+        var read = new RangeRead(op, budget);
         scan.accept(read);
         return read.finish();
     }
@@ -79,14 +80,14 @@ public final class RangeRead implements ReadView.Visitor {
     @Override
     public boolean visit(Key key, Version version) {
         count++;
-        room.look();
+        budget.countScannedKey();
         if (!op.countOnly() && passes(version)) {
             passed++;
             if (passed <= sortedMax) {
                 keep(key, version);
             }
         }
-        return !room.isExceeded();
+        return !budget.isExceeded();
     }
 
     private void keep(Key key, Version version) {
@@ -96,10 +97,10 @@ public final class RangeRead implements ReadView.Visitor {
         }
         boolean needsValue = !op.keysOnly() || op.sortTarget() == SortTarget.VALUE;
         var one = new Found(key, needsValue ? version : version.withoutValue());
-        room.take(one);
+        budget.charge(one);
         found.add(one);
         if (isFull && sorted != null) {
-            room.giveBack(sorted.removeLast());
+            budget.refund(sorted.removeLast());
         }
     }
 
@@ -128,7 +129,7 @@ public final class RangeRead implements ReadView.Visitor {
         return new KvAnswer.Range(shown, passed > shown.size(), count);
     }
 
-    /// What is equal stays in the order of the keys.
+    /// Returns the requested order, with ties in key order.
     private static Comparator<Found> order(KvOp.Range op) {
         Comparator<Found> order =
                 switch (op.sortTarget()) {

@@ -13,17 +13,17 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The stored changes, deletions included, against which the ranges that a transaction relied on
-/// are checked. Apply thread.
+/// Finds the stored changes, deletions included, that conflict with the ranges a transaction has
+/// read. Apply thread only.
 ///
-/// The newest changes are kept in memory, from the first check on, up to [#BYTES_MAX]. A
-/// transaction that read before them is checked by one pass over `changes`. Both ways give the same
-/// answer, so members decide alike whatever each has in memory.
+/// From the first check on, the newest changes are cached, up to [#BYTES_MAX]. An older transaction
+/// is checked by one scan of `changes`. Both ways give the same result, so all members decide alike
+/// whatever they have cached.
 final class RecentChanges {
 
     static final long BYTES_MAX = 32 << 20;
 
-    /// What a change takes in memory beside its key's bytes.
+    /// The memory overhead of one change.
     private static final int CHANGE_BYTES = 130;
 
     private static final long NOT_LOADED = Long.MAX_VALUE;
@@ -44,11 +44,14 @@ final class RecentChanges {
 
     private record KeyChange(Key key, long revision) {}
 
-    /// @param range the place of the range in its list
-    /// @param revision of the key's newest stored change
+    /// A changed key within a range.
+    ///
+    /// @param range the index of the range in its list
+    /// @param revision the revision of the key's newest stored change
     record Hit(int range, Key key, long revision) {}
 
-    /// The lowest key that changed after `revision`, in the first range that has one; else null.
+    /// Returns the lowest key that changed after `revision` in the first range that has such a key,
+    /// or null.
     @Nullable Hit firstChanged(List<KeyRange> ranges, long revision) {
         if (completeAfter == NOT_LOADED) {
             load(revision);
@@ -101,7 +104,7 @@ final class RecentChanges {
         return hit;
     }
 
-    /// The same keys as ranges that do not overlap, by their first key.
+    /// Merges overlapping ranges, and indexes the result by start key.
     private static NavigableMap<Key, KeyRange> union(List<KeyRange> ranges) {
         var union = new TreeMap<Key, KeyRange>();
         for (var range : ranges.stream().sorted(Comparator.comparing(KeyRange::from)).toList()) {
@@ -119,7 +122,7 @@ final class RecentChanges {
         return union;
     }
 
-    /// The batch with these changes was written.
+    /// Adds the changes of a written batch, and evicts the changes at or below revision `bound`.
     void add(List<RevisionChanges> revised, long bound) {
         if (completeAfter != NOT_LOADED) {
             for (var one : revised) {
@@ -160,7 +163,7 @@ final class RecentChanges {
         }
     }
 
-    /// The map may hold an earlier copy of the key than the queue does.
+    /// Counts the key twice, because the map and the queue may hold different copies.
     private static long bytes(Key key) {
         return CHANGE_BYTES + 2L * key.length();
     }

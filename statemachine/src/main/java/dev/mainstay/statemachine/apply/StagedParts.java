@@ -13,15 +13,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Parts of large transactions, kept until their commit. Whoever proposes a commit has seen its
-/// parts applied, so that they lie in earlier entries. Apply thread.
+/// Stores the parts of large transactions until their commit. A commit is proposed only after its
+/// parts were applied, so the parts are always in earlier entries. Apply thread only.
 final class StagedParts {
 
-    private static final int PIECE = 20;
+    private static final int DELETIONS_MAX = 20;
 
     private final ByteReader rows;
 
-    /// The outcome floor when old parts were looked for last.
+    /// The outcome floor at the last search for abandoned parts.
     private long searchedBelow;
 
     StagedParts(ByteReader rows) {
@@ -37,16 +37,16 @@ final class StagedParts {
         batch.deleteRange(ColumnFamily.STAGE, StageRows.first(txn), StageRows.end(txn));
     }
 
-    /// A commit is as old as its parts, and refused below the floor: then they are of no use. A few
-    /// each time that the floor has risen, since they are large. The first that is not old ends the
-    /// search: others behind it are found later.
+    /// Deletes parts below the outcome floor, whose commit would be refused because it has the same
+    /// `since`. Parts are large, so each rise of the floor deletes only a few. The search stops at
+    /// the first newer part; a later search finds the rest.
     void forgetOld(long outcomeFloor, ByteBatch batch) {
         if (outcomeFloor <= searchedBelow) {
             return;
         }
         searchedBelow = outcomeFloor;
         try (var parts = rows.scan(ColumnFamily.STAGE, StageRows.first(0), null, false)) {
-            for (int count = 0; count < PIECE && parts.next(); count++) {
+            for (int count = 0; count < DELETIONS_MAX && parts.next(); count++) {
                 if (CommandCodec.decode(ByteBuffer.wrap(parts.value())).since() >= outcomeFloor) {
                     return;
                 }
@@ -55,12 +55,13 @@ final class StagedParts {
         }
     }
 
-    /// What the parts say together, followed by the commit's own; null if one is missing.
+    /// The writes and expectations of all parts, followed by those of the commit itself.
     ///
-    /// @param bytes of the parts alone
-    record Whole(List<Write> writes, List<Expect> expects, long bytes) {}
+    /// @param bytes the size of the parts, without the commit
+    record Assembled(List<Write> writes, List<Expect> expects, long bytes) {}
 
-    @Nullable Whole read(long txn, int parts, List<Write> lastWrites, List<Expect> lastExpects) {
+    @Nullable Assembled read(
+            long txn, int parts, List<Write> lastWrites, List<Expect> lastExpects) {
         var writes = new ArrayList<Write>();
         var expects = new ArrayList<Expect>();
         long bytes = 0;
@@ -76,6 +77,6 @@ final class StagedParts {
         }
         writes.addAll(lastWrites);
         expects.addAll(lastExpects);
-        return new Whole(writes, expects, bytes);
+        return new Assembled(writes, expects, bytes);
     }
 }

@@ -18,8 +18,8 @@ import dev.mainstay.statemachine.command.Command.Unstage;
 import dev.mainstay.statemachine.command.Command.VoidTxn;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.CommandCodec;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.KvAnswer;
-import dev.mainstay.statemachine.command.Result;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.command.Verdict.Committed;
@@ -47,20 +47,22 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out the commands of one entry after another. Apply thread.
+/// Applies the commands of log entries, one entry at a time. Apply thread only.
 ///
-/// - A verdict is a function of the stored state and of the entry alone. What is kept in memory
-///   ([RecentChanges], [Outcomes], [NewestVersions]) only spares reads.
-/// - A verdict other than Committed leaves keys as they were: whatever can forbid a transaction is
-///   looked at before its first write.
-/// - Nothing takes effect before [#settle]; after a throw, [#discard] leaves all as it was.
+/// - A verdict depends only on the stored state and the entry. The caches ([RecentChanges],
+///   [Outcomes], [VersionCache]) only save reads.
+/// - A verdict other than Committed leaves all keys unchanged, because every check of a transaction
+///   precedes its first write.
+/// - Nothing takes effect before [#settle]. After an exception, [#discard] restores the previous
+///   state.
 public final class Transition {
 
-    /// Their versions fit into [NewestVersions], if they are not unusually large.
+    /// How many keys of an ending lease are read ahead. Their versions fit into [VersionCache]
+    /// unless they are unusually large.
     private static final int LEASE_KEYS_AHEAD = 10_000;
 
     private final StateReader stored;
-    private final NewestVersions versions;
+    private final VersionCache versions;
     private final RecentChanges recent;
     private final Outcomes outcomes;
     private final StagedParts staged;
@@ -68,44 +70,44 @@ public final class Transition {
     /// `rows` must always show the newest state.
     public Transition(ByteReader rows) {
         stored = new StateReader(rows);
-        versions = new NewestVersions(stored);
+        versions = new VersionCache(stored);
         recent = new RecentChanges(rows, RecentChanges.BYTES_MAX);
         outcomes = new Outcomes(rows);
         staged = new StagedParts(rows);
     }
 
-    /// Which transactions have clients that wait on this member, and how large all answers together
-    /// may become.
-    private record Listeners(Predicate<TxnId> isAwaited, AnswerBudget room) {}
+    /// The transactions whose clients wait on this member, and the budget for all their answers.
+    private record Waiters(Predicate<TxnId> isAwaited, AnswerBudget room) {}
 
-    /// One entry's place in the log and its leader's clock.
+    /// An entry's log position and the leader's timestamp.
     public record Header(long index, long term, long leaderMicros) {}
 
-    /// Puts into `batch` what the entry's commands do to the state that `before` describes.
-    public Applied apply(
+    /// Applies the entry's commands to the state that `before` describes, and puts the writes into
+    /// `batch`.
+    public AppliedEntry apply(
             StateMetadata before,
             Header header,
             List<ByteBuffer> commands,
             Predicate<TxnId> isAwaited,
             ByteBatch batch) {
         var draft = new Draft(stored, versions, before, header.leaderMicros, batch);
-        var results = new ArrayList<Result>(commands.size());
-        var listeners = new Listeners(isAwaited, AnswerBudget.ofEntry());
+        var results = new ArrayList<CommandResult>(commands.size());
+        var waiters = new Waiters(isAwaited, AnswerBudget.ofEntry());
         var entry = decode(commands);
         if (versions.isWaitingForDisk()) {
-            versions.readAhead(named(entry));
+            versions.readAhead(keysToReadAhead(entry));
         }
         for (int i = 0; i < entry.size(); i++) {
             var decoded = entry.get(i);
-            // Parts count with their commit: before, they must not push out the changes that it is
-            // checked against.
+            // Parts advance the LSN only at their commit. Otherwise they could evict the changes
+            // that the commit is validated against.
             int bytes = decoded instanceof Stage ? 0 : commands.get(i).remaining();
             draft.beginCommand(bytes);
-            results.add(decide(decoded, header.term, draft, listeners));
+            results.add(decide(decoded, header.term, draft, waiters));
             draft.endCommand();
         }
         outcomes.finish(draft.revision(), header.index, batch);
-        return new Applied(
+        return new AppliedEntry(
                 results,
                 draft.revised(),
                 draft.finish(header.index, header.term),
@@ -114,20 +116,20 @@ public final class Transition {
                 draft.leaseChanges());
     }
 
-    /// With the first keys of leases that end.
-    private NamedKeys named(List<Command> entry) {
+    /// Returns the keys that the entry names, plus the first keys of the leases that it ends.
+    private NamedKeys keysToReadAhead(List<Command> entry) {
         var named = NamedKeys.of(entry);
         for (var command : entry) {
             switch (command) {
-                case RevokeLease revoke -> named.keys().addAll(hanging(revoke.lease()));
-                case ExpireLease expire -> named.keys().addAll(hanging(expire.lease()));
+                case RevokeLease revoke -> named.keys().addAll(leaseKeysAhead(revoke.lease()));
+                case ExpireLease expire -> named.keys().addAll(leaseKeysAhead(expire.lease()));
                 default -> {}
             }
         }
         return named;
     }
 
-    private List<Key> hanging(long lease) {
+    private List<Key> leaseKeysAhead(long lease) {
         return stored.leaseKeys(lease, LEASE_KEYS_AHEAD, Long.MAX_VALUE);
     }
 
@@ -139,58 +141,59 @@ public final class Transition {
         return decoded;
     }
 
-    /// The batch was written.
-    public void settle(Applied applied) {
-        recent.add(applied.revised(), applied.marks().recentBound());
+    /// Updates the caches after the batch was written.
+    public void settle(AppliedEntry applied) {
+        recent.add(applied.revised(), applied.metadata().recentBound());
         versions.settle();
         outcomes.settle();
     }
 
-    /// The batch was not written.
+    /// Drops the pending cache updates, because the batch was not written.
     public void discard() {
         versions.discard();
         outcomes.discard();
     }
 
-    /// Deletes parts of transactions that never came to their commit.
+    /// Deletes the staged parts of transactions that never committed.
     public void forgetParts(long outcomeFloor, ByteBatch batch) {
         staged.forgetOld(outcomeFloor, batch);
     }
 
-    /// Keys held in memory to check ranges against.
+    /// Returns the number of keys cached by [RecentChanges].
     public int recentKeys() {
         return recent.size();
     }
 
-    /// The order of the checks is what "exactly once" rests on: an attempt older than the outcome
-    /// floor must not be taken for a first one because its record is gone, on any member.
-    private Result decide(Command command, long term, Draft draft, Listeners listeners) {
+    /// Returns a command's result, executing the command only if its id is new. Exactly-once rests
+    /// on the order of the checks: a retry older than the outcome floor must not pass for a first
+    /// attempt just because some member has deleted its verdict.
+    private CommandResult decide(Command command, long term, Draft draft, Waiters waiters) {
         var id = command.id();
         // An id with a future `since` could stay valid after some members have deleted its outcome.
         if (command.since() < draft.outcomeFloor() || command.since() > draft.revision()) {
             var expired = new Expired(draft.outcomeFloor());
             draft.addVerdict(id, VerdictCodec.encode(expired));
-            return new Result(id, expired, false, List.of());
+            return new CommandResult(id, expired, false, List.of());
         }
         var known = outcomes.find(id, draft.outcomeFloor());
         if (known != null) {
             draft.addVerdict(id, VerdictCodec.encode(known));
-            return new Result(id, known, true, List.of());
+            return new CommandResult(id, known, true, List.of());
         }
         var answers = new ArrayList<KvAnswer>();
         var verdict =
-                command instanceof KvTxn txn && listeners.isAwaited.test(id)
-                        ? run(txn, draft, listeners.room.forCommand(), answers)
-                        : carryOut(command, term, draft);
+                command instanceof KvTxn txn && waiters.isAwaited.test(id)
+                        ? run(txn, draft, waiters.room.forCommand(), answers)
+                        : execute(command, term, draft);
         var encoded = VerdictCodec.encode(verdict);
         draft.addVerdict(id, encoded);
         if (!(verdict instanceof Postponed)) {
             outcomes.add(id, encoded);
         }
-        return new Result(id, verdict, false, answers);
+        return new CommandResult(id, verdict, false, answers);
     }
 
-    private Verdict carryOut(Command command, long term, Draft draft) {
+    private Verdict execute(Command command, long term, Draft draft) {
         return switch (command) {
             case Commit commit ->
                     commit.lockTerm() == 0 || commit.lockTerm() == term
@@ -227,9 +230,10 @@ public final class Transition {
         };
     }
 
-    /// Adds to `answers` what fits into `room`: all or nothing.
+    /// Runs a KV transaction. Adds its answers to `answers` only if all of them fit into the
+    /// budget.
     private static Verdict run(
-            KvTxn txn, Draft draft, @Nullable AnswerBudget room, List<KvAnswer> answers) {
+            KvTxn txn, Draft draft, @Nullable AnswerBudget budget, List<KvAnswer> answers) {
         var program = new KvProgram(draft);
         var path = program.choose(txn);
         var failure = program.check(path);
@@ -239,16 +243,17 @@ public final class Transition {
         if (!draft.hasRoom(program.displacedBytes())) {
             return new Postponed(draft.revision());
         }
-        var found = program.run(path, room);
-        if (room != null && room.isExceeded()) {
-            room.giveBackAll();
+        var found = program.run(path, budget);
+        if (budget != null && budget.isExceeded()) {
+            budget.refundAll();
         } else {
             answers.addAll(found);
         }
         return draft.finishTransaction(txn.id(), path.succeeded());
     }
 
-    /// The first transaction to commit wins. The parts are deleted whatever the verdict is.
+    /// Validates and applies a commit; the first committer wins. Its staged parts are deleted
+    /// unless it is postponed or a part is missing.
     private Verdict commit(Commit last, Draft draft) {
         if (last.parts() == 0) {
             return commitWhole(last, draft);
@@ -332,7 +337,8 @@ public final class Transition {
         return draft.finishTransaction(commit.id(), true);
     }
 
-    /// When the key was deleted is not recorded in `current`; then the newest revision is named.
+    /// Returns the conflict if the expectation fails, else null. `current` does not record when a
+    /// key was deleted, so the conflict on an absent key names the newest revision.
     private static @Nullable Conflict check(
             Expect expect, @Nullable Version now, long newestRevision) {
         boolean holds =

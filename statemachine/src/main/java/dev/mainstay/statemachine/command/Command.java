@@ -5,25 +5,25 @@ import dev.mainstay.statemachine.mvcc.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the replicated log carries: a decision already made, to be carried out identically by every
-/// member. Whatever needs a clock, a random number or an opinion was settled before and is written
-/// here.
+/// A state change in the replicated log, which every member applies identically. Anything that
+/// needs a clock or a random number is decided before the proposal and written into the command.
 ///
-/// Every command has an id and `since`, a revision that the owner of its retries saw before the
-/// first attempt. Apply checks, in this order: `since` below the outcome floor or above the newest
-/// revision is [Verdict.Expired]; an id that is known gets its stored verdict; else the command is
-/// carried out.
+/// Every command has an id and `since`, a revision that its sender saw before the first attempt.
+/// Apply checks in this order: a `since` below the outcome floor or above the newest revision
+/// yields [Verdict.Expired]; a known id yields its stored verdict; otherwise the command is
+/// executed.
 public sealed interface Command {
 
     TxnId id();
 
     long since();
 
-    /// Writes a transaction's effects, unless something it relied on changed after `readAt`.
+    /// Applies a transaction's writes, unless one of `expects` fails or a key in `ranges` changed
+    /// after revision `readAt`.
     ///
-    /// @param lockTerm void in an entry of another term, because locks of this one protect it; 0:
-    ///   in none
-    /// @param parts how many [Stage]s under this id's `low` came before it and belong to it
+    /// @param lockTerm the term in which the transaction held its locks, or 0 if it needs none; the
+    ///   commit fails in any other term
+    /// @param parts the number of earlier [Stage] commands, whose `txn` is this id's `low`
     record Commit(
             TxnId id,
             long since,
@@ -52,11 +52,11 @@ public sealed interface Command {
         }
     }
 
-    /// A part of a transaction that is too large for one command. Nobody sees it before its
-    /// [Commit].
+    /// A part of a transaction that is too large for one command. It has no visible effect before
+    /// its [Commit].
     ///
-    /// @param txn the transaction
-    /// @param part counts from 0
+    /// @param txn the `low` of the commit's id
+    /// @param part the part number, from 0
     record Stage(TxnId id, long since, long txn, int part, List<Write> writes, List<Expect> expects)
             implements Command {
 
@@ -66,11 +66,11 @@ public sealed interface Command {
         }
     }
 
-    /// Forgets the parts of a transaction that will not be committed.
+    /// Deletes the staged parts of a transaction that will not commit.
     record Unstage(TxnId id, long since, long txn) implements Command {}
 
-    /// A [Commit] that also takes away all of SQL's rows in a range that nobody needs any more:
-    /// none of them is noted as changed, and no version of them is kept.
+    /// A [Commit] that also deletes a range of SQL rows that are no longer needed. The deletions
+    /// are not recorded as changes, and no old versions are kept.
     record Purge(TxnId id, long since, List<Write> writes, List<Expect> expects, KeyRange range)
             implements Command {
 
@@ -80,8 +80,8 @@ public sealed interface Command {
         }
     }
 
-    /// A small program over KV keys, decided at apply: if all `compares` hold, `success` is carried
-    /// out, else `failure`. Keys are stored keys, with their keyspace byte.
+    /// An etcd Txn, evaluated at apply: runs `success` if all `compares` hold, else `failure`. The
+    /// keys include their keyspace byte.
     record KvTxn(
             TxnId id, long since, List<KvCompare> compares, List<KvOp> success, List<KvOp> failure)
             implements Command {
@@ -99,32 +99,35 @@ public sealed interface Command {
     /// Ends a lease and deletes its keys, in one revision.
     record RevokeLease(TxnId id, long since, long lease) implements Command {}
 
-    /// Ends a lease whose deadline the leader of `term` has seen pass; void in an entry of another
+    /// Ends a lease whose deadline has passed on the leader of `term`. Fails in an entry of another
     /// term.
     record ExpireLease(TxnId id, long since, long term, long lease) implements Command {}
 
-    /// Forgets versions older than `revision` of all keys, and raises the KV floor at least as far.
+    /// Releases the versions older than `revision` for garbage collection, and raises the KV floor
+    /// at least as far.
     record RaiseHistoryFloor(TxnId id, long since, long revision) implements Command {}
 
     /// An etcd Compact: reads and watches of KV keys below `revision` are refused from now on.
     record Compact(TxnId id, long since, long revision) implements Command {}
 
-    /// Forgets outcomes of attempts whose `since` lies below `revision`.
+    /// Forgets the verdicts before `revision`, and refuses commands with an older `since` from now
+    /// on.
     record RaiseOutcomeFloor(TxnId id, long since, long revision) implements Command {}
 
-    /// Sets (or, with null, removes) a replicated setting. With `expected` the setting must have
-    /// had that value: an empty array means that it must not exist.
+    /// Sets a replicated setting, or removes it if `value` is null. A non-null `expected` makes
+    /// this a compare-and-set; an empty array expects the setting to be absent.
     record PutSetting(
             TxnId id, long since, String name, byte @Nullable [] value, byte @Nullable [] expected)
             implements Command {}
 
-    /// Makes an id void that the log has not seen, so that "aborted" is final.
+    /// Reserves an id that has not been applied yet, so that its transaction can never commit
+    /// later.
     record VoidTxn(TxnId id, long since) implements Command {}
 
-    /// A node started and asks for an incarnation number.
+    /// Requests an incarnation number for a node that has started.
     record NodeStart(TxnId id, long since, String member) implements Command {}
 
-    /// One key's new value, or its end.
+    /// A put or a delete of one key.
     sealed interface Write {
 
         Key key();
@@ -134,7 +137,7 @@ public sealed interface Command {
         record Delete(Key key) implements Write {}
     }
 
-    /// What a transaction relied on about one key.
+    /// A condition on one key that must hold for the transaction to commit.
     sealed interface Expect {
 
         Key key();

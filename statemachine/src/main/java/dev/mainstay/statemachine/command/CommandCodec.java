@@ -25,11 +25,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The frozen binary form of commands: version, kind, id, `since`, then the fields of the kind.
+/// Encodes commands in their frozen binary form: version, kind, id, `since`, then the fields of the
+/// kind.
 ///
-/// - One command has one form: decoding accepts exactly what encoding gives.
-/// - A kind or a flag that is new to this release is refused, never skipped: a member that cannot
-///   carry out a command must stop.
+/// - A command has exactly one encoding, and decoding accepts no other.
+/// - An unknown kind or flag is refused, never skipped: a member that cannot apply a command must
+///   stop.
 public final class CommandCodec {
 
     private static final int FORMAT = 1;
@@ -50,10 +51,10 @@ public final class CommandCodec {
     private static final int UNSTAGE = 13;
     private static final int PURGE = 14;
 
-    /// A flag of commits: parts were sent before.
+    /// Commit flag: staged parts precede the commit.
     private static final int HAS_PARTS = 1;
 
-    /// A flag of commits: only in this term.
+    /// Commit flag: a `lockTerm` follows.
     private static final int HAS_TERM = 2;
 
     private static final int WRITE_DELETE = 0;
@@ -71,7 +72,7 @@ public final class CommandCodec {
         switch (command) {
             case Commit commit -> encode(commit, sink);
             case KvTxn(_, _, var compares, var success, var failure) ->
-                    TxnForm.encode(new KvOp.Txn(compares, success, failure), 0, sink);
+                    KvTxnCodec.encode(new KvOp.Txn(compares, success, failure), 0, sink);
             case GrantLease grant -> sink.varint(grant.lease()).varint(grant.ttlSeconds());
             case RevokeLease revoke -> sink.varint(revoke.lease());
             case ExpireLease expire -> sink.varint(expire.term()).varint(expire.lease());
@@ -94,15 +95,15 @@ public final class CommandCodec {
             case Purge purge -> {
                 writes(purge.writes(), sink);
                 expects(purge.expects(), sink);
-                TxnForm.range(purge.range(), sink);
+                KvTxnCodec.range(purge.range(), sink);
             }
         }
         return sink.toByteArray();
     }
 
-    /// Reads from the buffer's position to its limit, and moves neither.
+    /// Decodes the bytes between the buffer's position and limit, without moving either.
     ///
-    /// @throws MalformedBytesException for anything that [#encode] does not give
+    /// @throws MalformedBytesException for bytes that [#encode] cannot produce
     public static Command decode(ByteBuffer bytes) {
         var source = new ByteSource(bytes);
         int format = source.int8();
@@ -149,7 +150,7 @@ public final class CommandCodec {
         return switch (kind) {
             case COMMIT -> commit(id, since, source);
             case KV_TXN -> {
-                var txn = TxnForm.decode(0, source);
+                var txn = KvTxnCodec.decode(0, source);
                 yield new KvTxn(id, since, txn.compares(), txn.success(), txn.failure());
             }
             case GRANT_LEASE -> new GrantLease(id, since, source.varint(), source.varint());
@@ -172,7 +173,7 @@ public final class CommandCodec {
                             expects(source));
             case UNSTAGE -> new Unstage(id, since, source.varint());
             case PURGE ->
-                    new Purge(id, since, writes(source), expects(source), TxnForm.range(source));
+                    new Purge(id, since, writes(source), expects(source), KvTxnCodec.range(source));
             default -> throw source.malformedBehind(source.offset() - 1, "unknown kind: " + kind);
         };
     }
@@ -189,7 +190,7 @@ public final class CommandCodec {
         writes(commit.writes(), sink);
         expects(commit.expects(), sink);
         sink.varint(commit.ranges().size());
-        commit.ranges().forEach(range -> TxnForm.range(range, sink));
+        commit.ranges().forEach(range -> KvTxnCodec.range(range, sink));
     }
 
     private static void writes(List<Write> writes, ByteSink sink) {
@@ -255,8 +256,8 @@ public final class CommandCodec {
             int kind = source.int8();
             writes.add(
                     switch (kind) {
-                        case WRITE_PUT -> new Write.Put(TxnForm.key(source), source.blob());
-                        case WRITE_DELETE -> new Write.Delete(TxnForm.key(source));
+                        case WRITE_PUT -> new Write.Put(KvTxnCodec.key(source), source.blob());
+                        case WRITE_DELETE -> new Write.Delete(KvTxnCodec.key(source));
                         default -> throw source.malformedBehind(1, "unknown write: " + kind);
                     });
         }
@@ -270,10 +271,10 @@ public final class CommandCodec {
             int kind = source.int8();
             expects.add(
                     switch (kind) {
-                        case EXPECT_ABSENT -> new Expect.Absent(TxnForm.key(source));
-                        case EXPECT_PRESENT -> new Expect.Present(TxnForm.key(source));
+                        case EXPECT_ABSENT -> new Expect.Absent(KvTxnCodec.key(source));
+                        case EXPECT_PRESENT -> new Expect.Present(KvTxnCodec.key(source));
                         case EXPECT_REVISION ->
-                                new Expect.AtRevision(TxnForm.key(source), source.varint());
+                                new Expect.AtRevision(KvTxnCodec.key(source), source.varint());
                         default -> throw source.malformedBehind(1, "unknown expectation: " + kind);
                     });
         }
@@ -284,7 +285,7 @@ public final class CommandCodec {
         int count = source.count(2);
         var ranges = new ArrayList<KeyRange>(count);
         for (int i = 0; i < count; i++) {
-            ranges.add(TxnForm.range(source));
+            ranges.add(KvTxnCodec.range(source));
         }
         return ranges;
     }

@@ -5,7 +5,8 @@ import dev.mainstay.statemachine.mvcc.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What one step of a KV transaction found. Only made where the transaction's client waits.
+/// The answer of one operation of a KV transaction. It is built only on the member where the client
+/// waits.
 public sealed interface KvAnswer {
 
     record Found(Key key, Version version) {}

@@ -2,8 +2,8 @@ package dev.mainstay.statemachine.command;
 
 import dev.mainstay.statemachine.mvcc.KeyRange;
 
-/// One condition of a KV transaction; every key of `range` must meet it. An empty range is compared
-/// as one absent key (all numbers 0), except that VALUE then never holds.
+/// One compare of a KV transaction, which every key in `range` must meet. A range without keys is
+/// compared as one absent key, whose numbers are all 0 and for which a VALUE compare never holds.
 ///
 /// @param number the operand for all targets but VALUE
 /// @param value the operand for VALUE, else empty

@@ -4,12 +4,12 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import java.util.List;
 
-/// One step of a KV transaction.
+/// One operation of a KV transaction, like etcd's `RequestOp`.
 public sealed interface KvOp {
 
-    /// Reads a range as of this point in the transaction (`revision` 0) or as of the past.
+    /// Reads a range at a past `revision`, or at this point of the transaction if `revision` is 0.
     ///
-    /// The filters are inclusive bounds, 0 = none. `limit` 0 = none.
+    /// The filters are inclusive bounds. For them and for `limit`, 0 means none.
     record Range(
             KeyRange range,
             long revision,

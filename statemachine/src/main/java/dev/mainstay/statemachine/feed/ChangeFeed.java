@@ -6,18 +6,19 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// The feed of one group on this member: a ring of the newest revisions, over a [ChangeSource] for
-/// older ones. The apply thread attaches and publishes; cursors belong to their readers' threads.
+/// The [Feed] of this member: a ring buffer of the newest revisions, backed by a [ChangeSource] for
+/// older ones. The apply thread attaches stores and publishes; each cursor belongs to its reader's
+/// thread.
 ///
-/// - The ring holds consecutive revisions, the last of which is [#newest], or nothing.
-/// - A reader takes references out under the lock, and copies nothing.
+/// - The ring is empty, or holds consecutive revisions that end at [#newest].
+/// - A reader takes references under the lock, and copies no data.
 public final class ChangeFeed implements Feed {
 
     private static final int OVERHEAD_BYTES = 160;
 
-    /// So much stays in memory although every cursor has read it, since the next cursor may begin
-    /// there. It is little: objects that survive a collection of the young ones cost the garbage
-    /// collector most.
+    /// How many bytes stay in the ring after all cursors have read them, in case a new cursor
+    /// starts there. The amount is small because objects that survive a young collection cost the
+    /// JVM's garbage collector most.
     private static final long READ_BYTES_MAX = 256 << 10;
 
     private final long bytesMax;
@@ -37,7 +38,7 @@ public final class ChangeFeed implements Feed {
         this.bytesMax = bytesMax;
     }
 
-    /// A store takes over, with its state as it is now. Cursors go on from its `changes`.
+    /// Switches the feed to a newly opened store. Open cursors continue from that store's changes.
     public void attach(ChangeSource store, long newestRevision, long newKvFloor) {
         synchronized (lock) {
             if (newestRevision != newest) {
@@ -47,10 +48,11 @@ public final class ChangeFeed implements Feed {
             newest = newestRevision;
             kvFloor = newKvFloor;
         }
-        tell(newestRevision);
+        notifyListeners(newestRevision);
     }
 
-    /// The store has written these revisions, which follow [#newest], and has this KV floor now.
+    /// Publishes revisions that the store has written, which must directly follow [#newest], and
+    /// the current KV floor.
     public void publish(List<RevisionChanges> revised, long newKvFloor) {
         long last;
         synchronized (lock) {
@@ -64,14 +66,14 @@ public final class ChangeFeed implements Feed {
             kvFloor = newKvFloor;
             last = newest;
         }
-        tell(last);
+        notifyListeners(last);
     }
 
     private void trim() {
         while (ring.bytes() > bytesMax) {
             ring.remove();
         }
-        // Seldom, as there may be many cursors.
+        // Trim only at twice the limit, since there may be many cursors to check.
         if (ring.bytes() > 2 * READ_BYTES_MAX) {
             long unread = Long.MAX_VALUE;
             for (var cursor : cursors) {
@@ -123,7 +125,7 @@ public final class ChangeFeed implements Feed {
         }
     }
 
-    private void tell(long newestRevision) {
+    private void notifyListeners(long newestRevision) {
         for (var listener : listeners) {
             listener.published(newestRevision);
         }
@@ -144,11 +146,12 @@ public final class ChangeFeed implements Feed {
 
     private final class Cursor implements FeedCursor {
 
-        /// Whether the cursor once was at or above the KV floor. If so it may go on from memory
-        /// whatever the floor does: what it gets is what it would have got a moment earlier.
+        /// Whether the cursor was opened at or above the KV floor. If so, it may keep reading from
+        /// memory after the floor has passed it, since it gets the same changes as a moment
+        /// earlier.
         private final boolean wasAbove;
 
-        /// Volatile: [#at] may be asked by other threads.
+        /// Written by the cursor's reader, and read by other threads too.
         private volatile long at;
 
         private Cursor(long from, boolean wasAbove) {
@@ -177,7 +180,7 @@ public final class ChangeFeed implements Feed {
                 try {
                     return moved(older.read(at, upTo, batchBytesMax));
                 } catch (IllegalStateException e) {
-                    // The store was closed because another one has taken its place.
+                    // A store that a checkpoint has replaced is closed: retry with the new store.
                     if (isAttached(older)) {
                         throw e;
                     }
@@ -186,14 +189,14 @@ public final class ChangeFeed implements Feed {
         }
 
         @Override
-        public boolean isNear() {
+        public boolean isInMemory() {
             synchronized (lock) {
                 return at > newest || ring.has(at);
             }
         }
 
         @Override
-        public long at() {
+        public long nextRevision() {
             return at;
         }
 

@@ -2,12 +2,12 @@ package dev.mainstay.statemachine.feed;
 
 import java.util.List;
 
-/// Where a feed reads what it no longer has in memory. Any thread.
+/// Supplies the changes that a feed no longer has in memory. Thread-safe.
 public interface ChangeSource {
 
-    /// The revisions from `from` to at most `to`, in order: about `bytesMax` bytes, one revision at
-    /// least, and never a part of one.
+    /// Returns whole revisions from `from` up to at most `to`, in order: about `bytesMax` bytes,
+    /// and at least one revision.
     ///
-    /// @throws CompactedException `from` lies below the KV floor of the state that was read
+    /// @throws CompactedException if `from` is below the KV floor
     List<RevisionChanges> read(long from, long to, long bytesMax) throws CompactedException;
 }

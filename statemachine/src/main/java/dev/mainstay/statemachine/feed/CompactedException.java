@@ -2,7 +2,7 @@ package dev.mainstay.statemachine.feed;
 
 import java.io.Serial;
 
-/// What was asked for lies below the KV floor.
+/// Thrown when a requested revision is below the KV floor, like etcd's `ErrCompacted`.
 public final class CompactedException extends Exception {
 
     @Serial private static final long serialVersionUID = 1;

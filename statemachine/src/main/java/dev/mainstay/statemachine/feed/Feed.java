@@ -1,11 +1,11 @@
 package dev.mainstay.statemachine.feed;
 
-/// The committed changes of one group on this member, newest kept in memory, older ones read from
-/// the store. Outlives the store: an installed checkpoint takes the place of the old state.
+/// The stream of committed changes on this member, in revision order. The newest come from memory,
+/// older ones from the store. The feed outlives a store that is replaced by a checkpoint.
 public interface Feed {
 
-    /// Hears on the apply thread after each publication, with the newest revision, also when it did
-    /// not change; must return at once.
+    /// Is called on the apply thread after each publication, even if the newest revision is
+    /// unchanged. Must not block.
     interface Listener {
         void published(long newestRevision);
     }
@@ -17,6 +17,6 @@ public interface Feed {
     /// The newest published revision.
     long newest();
 
-    /// A cursor whose first batch begins with `from` (1 or more; may lie in the future).
+    /// Opens a cursor at revision `from`, which is at least 1 and may be in the future.
     FeedCursor open(long from);
 }

@@ -2,23 +2,24 @@ package dev.mainstay.statemachine.feed;
 
 import java.util.List;
 
-/// One reader's place in a [Feed]. One thread at a time.
+/// One reader's position in a [Feed]. For one thread at a time.
 public interface FeedCursor extends AutoCloseable {
 
-    /// What comes next: never a part of a revision, at most about `bytesMax` bytes (one revision at
-    /// least), empty when there is nothing newer yet. Reads the disk when the reader has fallen
-    /// behind what memory holds: then call it from a thread that may block.
+    /// Returns the next whole revisions: about `bytesMax` bytes and at least one revision, or none
+    /// if the cursor is up to date. Unless [#isInMemory] is true, this reads the disk and needs a
+    /// thread that may block.
     ///
-    /// @throws CompactedException the KV floor has passed the cursor; it is over
+    /// @throws CompactedException if the KV floor has passed the cursor, which is then unusable
     List<RevisionChanges> next(long bytesMax) throws CompactedException;
 
-    /// Whether [#next] can be answered from memory now.
-    boolean isNear();
+    /// Returns whether [#next] can be served from memory now.
+    boolean isInMemory();
 
-    /// The revision that the next batch begins with, or a later one if that one changes nothing.
-    long at();
+    /// Returns the next revision to be read.
+    long nextRevision();
 
-    /// Until then what comes next is kept in memory, as far as there is room.
+    /// Closes the cursor. While it is open, the feed keeps its unread changes in memory as far as
+    /// they fit.
     @Override
     void close();
 }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Consecutive revisions in memory, oldest first. Guarded by the lock of its feed.
+/// A ring buffer of consecutive revisions, oldest first. Guarded by the lock of its feed.
 final class RevisionRing {
 
     private static final RevisionChanges NOTHING = new RevisionChanges(0, List.of());
@@ -19,7 +19,7 @@ final class RevisionRing {
         return bytes;
     }
 
-    /// The oldest revision; there must be one.
+    /// Returns the oldest revision. The ring must not be empty.
     long first() {
         return at(0).revision();
     }
@@ -32,7 +32,8 @@ final class RevisionRing {
         return first <= revision && revision < first + size;
     }
 
-    /// The revisions from `revision` on, which it has: about `bytesMax` bytes, one at least.
+    /// Returns about `bytesMax` bytes of revisions, and at least one, starting at `revision`, which
+    /// must be in the ring.
     List<RevisionChanges> from(long revision, long bytesMax) {
         var batch = new ArrayList<RevisionChanges>();
         long room = bytesMax;
@@ -79,12 +80,12 @@ final class RevisionRing {
         head = 0;
     }
 
-    private RevisionChanges at(int place) {
-        assert place < size : "nothing at " + place + " of " + size;
-        return slots[slot(place)];
+    private RevisionChanges at(int index) {
+        assert index < size : "nothing at " + index + " of " + size;
+        return slots[slot(index)];
     }
 
-    private int slot(int place) {
-        return (head + place) & (slots.length - 1);
+    private int slot(int index) {
+        return (head + index) & (slots.length - 1);
     }
 }

@@ -1,6 +1,7 @@
-/// Committed changes in log order, for watchers, change capture and downstream members.
+/// Streams committed changes in log order, for watches and other subscribers. Start at [Feed] and
+/// [ChangeFeed].
 ///
-/// Threads: the apply thread publishes and never waits; every reader has a cursor of its own.
+/// The apply thread publishes and never waits for a reader. Every reader has its own cursor.
 @NullMarked
 package dev.mainstay.statemachine.feed;
 

@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/// Reads what a [ByteSink] wrote, strictly: whatever no sink would have written is a
-/// [MalformedBytesException], and a length is believed only as far as bytes are there. Leaves the
-/// buffer's own position alone. Belongs to one thread.
+/// Reads what a [ByteSink] wrote, strictly: bytes that no sink could have written cause a
+/// [MalformedBytesException], and every length is checked against the remaining bytes. Does not
+/// move the position of the given buffer. Belongs to one thread.
 public final class ByteSource {
 
     private final ByteBuffer bytes;
@@ -72,7 +72,8 @@ public final class ByteSource {
         }
     }
 
-    /// A number of things of which each takes at least `bytesEach` bytes.
+    /// Reads an element count, and checks that the remaining bytes can hold that many elements of
+    /// at least `bytesEach` bytes.
     public int count(int bytesEach) {
         int at = offset();
         long count = varint();
@@ -116,7 +117,7 @@ public final class ByteSource {
         return malformedBehind(0, what);
     }
 
-    /// The mistake lies in the last `back` bytes read.
+    /// Returns an exception for an error that starts `back` bytes before the current offset.
     public MalformedBytesException malformedBehind(int back, String what) {
         return new MalformedBytesException(offset() - back, what);
     }

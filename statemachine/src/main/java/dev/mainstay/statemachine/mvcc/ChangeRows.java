@@ -8,10 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of `changes`: one per log entry, under the first revision that it holds, with the
-/// entry's time and, per revision, its LSN, its transaction id and the keys touched. What grows
-/// beyond a megabyte goes on in a further row, under the revision that it begins with and a part
-/// number other than 0 if that revision began in the row before.
+/// Encodes and reads the column family `changes`, which has one row per log entry, keyed by the
+/// entry's first revision. A row holds the entry's time and, for each revision, its LSN,
+/// transaction id and changed keys.
+///
+/// A row that grows beyond a megabyte continues in another row, keyed by the revision that it
+/// starts with. Its part number is above 0 if that revision began in the previous row.
 public final class ChangeRows {
 
     private static final byte FORMAT = 1;
@@ -20,12 +22,12 @@ public final class ChangeRows {
 
     private ChangeRows() {}
 
-    /// One key touched by one revision. `previous` is the revision of the version that it
-    /// superseded or deleted, or 0.
-    public record Touched(Key key, boolean isPut, long previous) {}
+    /// One key changed by one revision. `previous` is the revision of the version that was
+    /// overwritten or deleted, or 0.
+    public record KeyChange(Key key, boolean isPut, long previous) {}
 
     /// One revision's changes, in the order in which the transaction made them.
-    public record Changed(long revision, long lsn, long micros, Id id, List<Touched> touched) {}
+    public record ChangeSet(long revision, long lsn, long micros, Id id, List<KeyChange> touched) {}
 
     /// A transaction id, as two numbers.
     public record Id(long high, long low) {}
@@ -44,7 +46,7 @@ public final class ChangeRows {
             this.batch = batch;
         }
 
-        public void add(long revision, long lsn, Id id, List<Touched> touched) {
+        public void add(long revision, long lsn, Id id, List<KeyChange> touched) {
             int next = 0;
             do {
                 if (row.size() > ROW_BYTES_MAX) {
@@ -72,7 +74,7 @@ public final class ChangeRows {
             }
         }
 
-        private static int endOfSection(List<Touched> touched, int from) {
+        private static int endOfSection(List<KeyChange> touched, int from) {
             long bytes = 0;
             int end = from;
             while (end < touched.size() && bytes < ROW_BYTES_MAX) {
@@ -82,7 +84,7 @@ public final class ChangeRows {
         }
     }
 
-    /// A walk over revisions in ascending order. Belongs to one thread; the caller closes it.
+    /// Iterates over revisions in ascending order. Belongs to one thread; the caller closes it.
     public static final class Walk implements AutoCloseable {
 
         private final ByteCursor rows;
@@ -90,7 +92,7 @@ public final class ChangeRows {
         private final long afterLsn;
         private @Nullable ByteSource row;
         private long micros;
-        private @Nullable Changed begun;
+        private @Nullable ChangeSet begun;
 
         private Walk(ByteCursor rows, long from, long afterLsn) {
             this.rows = rows;
@@ -98,8 +100,9 @@ public final class ChangeRows {
             this.afterLsn = afterLsn;
         }
 
-        /// The next revision, or null at the end. Not after [#nextPart].
-        public @Nullable Changed next() {
+        /// Returns the next whole revision, or null at the end. Must not be called after
+        /// [#nextPart].
+        public @Nullable ChangeSet next() {
             while (true) {
                 var section = section();
                 var done = begun;
@@ -117,12 +120,12 @@ public final class ChangeRows {
             }
         }
 
-        /// The next keys of a revision, about a megabyte of them at most, or null at the end.
-        public @Nullable Changed nextPart() {
+        /// Returns up to about a megabyte of one revision's keys, or null at the end.
+        public @Nullable ChangeSet nextPart() {
             return section();
         }
 
-        private @Nullable Changed section() {
+        private @Nullable ChangeSet section() {
             while (true) {
                 if (row == null || row.remaining() == 0) {
                     if (!rows.next()) {
@@ -139,18 +142,18 @@ public final class ChangeRows {
             }
         }
 
-        private Changed read(ByteSource source) {
+        private ChangeSet read(ByteSource source) {
             long revision = source.varint();
             long lsn = source.varint();
             var id = new Id(source.int64(), source.int64());
             int count = source.count(3);
-            var touched = new ArrayList<Touched>(count);
+            var touched = new ArrayList<KeyChange>(count);
             for (int i = 0; i < count; i++) {
                 boolean isPut = source.int8() == PUT;
                 long previous = source.varint();
-                touched.add(new Touched(Key.wrap(source.blob()), isPut, previous));
+                touched.add(new KeyChange(Key.wrap(source.blob()), isPut, previous));
             }
-            return new Changed(revision, lsn, micros, id, touched);
+            return new ChangeSet(revision, lsn, micros, id, touched);
         }
 
         @Override
@@ -171,12 +174,12 @@ public final class ChangeRows {
 
     /// Walks the revisions whose LSN is above `lsn`.
     ///
-    /// @param newest the last revision there is
+    /// @param newest the newest revision of the state
     static Walk walkAfter(ByteReader reader, long lsn, long newest) {
         long low = 0;
         long high = newest;
-        // Invariant: rows that begin behind `high` have only higher LSNs, the one with `low` begins
-        // with one that is not.
+        // Binary search. Rows that start after `high` have only higher LSNs; the row that holds
+        // `low` starts at or below `lsn`.
         while (low < high) {
             long middle = low + (high - low + 1) / 2;
             var row = start(reader, middle);
@@ -191,7 +194,7 @@ public final class ChangeRows {
         return new Walk(reader.scan(ColumnFamily.CHANGES, from, null, false), 0, lsn);
     }
 
-    /// The row in which `revision` begins.
+    /// Returns the header of the row in which `revision` begins, or null.
     static @Nullable RowStart start(ByteReader reader, long revision) {
         try (var rows = reader.scan(ColumnFamily.CHANGES, key(0, 0), key(revision, 1), true)) {
             if (!rows.next()) {
@@ -204,11 +207,12 @@ public final class ChangeRows {
         }
     }
 
-    /// What a row begins with.
+    /// The first revision of a row, with its time and LSN.
     record RowStart(long revision, long micros, long lsn) {}
 
-    /// Deletes rows that hold only revisions below `limit`, at most `max` of them; those of
-    /// revisions below `done` are gone. Says up to which revision all are gone.
+    /// Deletes at most `max` rows that hold only revisions below `limit`, starting at revision
+    /// `done`, where the last call stopped. Returns the revision at which the next call should
+    /// start.
     static long deleteBelow(ByteReader reader, long done, long limit, int max, ByteBatch batch) {
         var start = rowWith(reader, done);
         byte @Nullable [] last = null;

@@ -6,21 +6,21 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The records of [definitions][Keyspace#isDefinition] that were read, for all states from one
-/// change of a definition to the next: those hold the same ones. A change begins a new object, so
-/// nothing in here ever becomes stale. Any thread.
+/// Caches the stored records of [definitions][Keyspace#isDefinition]. One instance serves all
+/// states between two changes of a definition. A change starts a new instance, so an entry never
+/// becomes stale. Thread-safe.
 public final class DefinitionCache {
 
     private static final int KEPT_MAX = 4_000;
-    // Larger ones are rare, and cost more to keep than to read.
+    // Larger records are rare, and cost more to cache than to read.
     private static final int BYTES_MAX = 8 << 10;
     private static final byte[] ABSENT = {};
 
     private final Map<Key, byte[]> known = new ConcurrentHashMap<>();
 
-    /// A record as it is stored, or null.
+    /// Returns the stored record, or null if there is none.
     ///
-    /// @param state one of those that these definitions belong to
+    /// @param state one of the states that this cache serves
     public byte @Nullable [] get(byte[] key, ByteReader state) {
         var stored = Key.wrap(key);
         var found = known.get(stored);
@@ -28,17 +28,18 @@ public final class DefinitionCache {
             return found.length == 0 ? null : found;
         }
         var read = state.get(ColumnFamily.CURRENT, key);
-        keep(Key.copyOf(key), read);
+        put(Key.copyOf(key), read);
         return read;
     }
 
-    /// Null if it was not read yet, empty if there is none.
+    /// Returns the cached record, an empty array if the key is known to be absent, or null if it is
+    /// not cached.
     public byte @Nullable [] find(byte[] key) {
         return known.get(Key.wrap(key));
     }
 
-    /// @param read from a state that these definitions belong to
-    public void keep(Key key, byte @Nullable [] read) {
+    /// Caches a record that was read from one of the states that this cache serves.
+    public void put(Key key, byte @Nullable [] read) {
         if ((read == null || read.length <= BYTES_MAX) && known.size() < KEPT_MAX) {
             known.put(key, read == null ? ABSENT : read);
         }

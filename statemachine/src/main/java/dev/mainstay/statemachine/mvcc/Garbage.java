@@ -6,45 +6,47 @@ import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteReader;
 import dev.mainstay.statemachine.storage.ColumnFamily;
 
-/// Finds what lies below the floors, a bounded piece at a time: superseded versions by walking
-/// `changes` from where the last piece ended, outcomes by their age, then the rows of `changes`.
-/// Changes nothing that a reader above the floors, or a verdict, can see. Apply thread.
+/// Deletes the data below the floors in bounded steps: first superseded versions, which it finds by
+/// walking `changes` from where the last step ended, then old outcomes, then rows of `changes`. No
+/// verdict and no read above the floors is affected. Apply thread only.
 public final class Garbage {
 
     /// Keys may be long, and the batch lies in memory.
     private static final long BATCH_BYTES_MAX = 4 << 20;
 
     private final ByteReader rows;
-    private final StateMetadata marks;
+    private final StateMetadata metadata;
     private final int deletionsMax;
 
-    public Garbage(ByteReader rows, StateMetadata marks, int deletionsMax) {
+    public Garbage(ByteReader rows, StateMetadata metadata, int deletionsMax) {
         this.rows = rows;
-        this.marks = marks;
+        this.metadata = metadata;
         this.deletionsMax = deletionsMax;
     }
 
-    /// Whether anything can lie below the floors that was not collected.
+    /// Returns whether uncollected data may lie below the floors.
     public boolean isDue() {
-        return marks.cursors().kv() < marks.floors().kv()
-                || marks.cursors().others() < marks.floors().history()
-                || marks.cursors().rows() < rowLimit(marks.cursors())
-                || marks.cursors().outcomes() < marks.floors().outcome();
+        return metadata.cursors().kv() < metadata.floors().kv()
+                || metadata.cursors().others() < metadata.floors().history()
+                || metadata.cursors().rows() < rowLimit(metadata.cursors())
+                || metadata.cursors().outcomes() < metadata.floors().outcome();
     }
 
-    /// Puts the deletions of one piece into `batch`, with the marks that say how far it got.
+    /// Puts one step's deletions into `batch`, together with metadata that records the progress.
     public StateMetadata collect(ByteBatch batch) {
-        var cursors = versions(batch);
-        if (cursors.outcomes() < marks.floors().outcome()) {
-            cursors = new Cursors(cursors.kv(), cursors.others(), outcomes(batch), cursors.rows());
+        var cursors = collectVersions(batch);
+        if (cursors.outcomes() < metadata.floors().outcome()) {
+            cursors =
+                    new Cursors(
+                            cursors.kv(), cursors.others(), collectOutcomes(batch), cursors.rows());
         }
         long limit = rowLimit(cursors);
         if (cursors.rows() < limit && !isFull(batch)) {
             long rest = ChangeRows.deleteBelow(rows, cursors.rows(), limit, deletionsMax, batch);
             cursors = new Cursors(cursors.kv(), cursors.others(), cursors.outcomes(), rest);
         }
-        var after = marks.withCursors(cursors);
-        batch.put(ColumnFamily.META, MetaRows.marks(), after.encode());
+        var after = metadata.withCursors(cursors);
+        batch.put(ColumnFamily.META, MetaRows.metadata(), after.encode());
         return after;
     }
 
@@ -53,17 +55,17 @@ public final class Garbage {
     }
 
     private long rowLimit(Cursors cursors) {
-        var floors = marks.floors();
-        long floor = Math.min(floors.history(), Math.min(floors.outcome(), marks.recentBound()));
+        var floors = metadata.floors();
+        long floor = Math.min(floors.history(), Math.min(floors.outcome(), metadata.recentBound()));
         return Math.min(floor, Math.min(cursors.kv(), cursors.others()));
     }
 
-    private Cursors versions(ByteBatch batch) {
-        var cursors = marks.cursors();
+    private Cursors collectVersions(ByteBatch batch) {
+        var cursors = metadata.cursors();
         long kv = cursors.kv();
         long others = cursors.others();
-        long kvFloor = marks.floors().kv();
-        long floor = marks.floors().history();
+        long kvFloor = metadata.floors().kv();
+        long floor = metadata.floors().history();
         if (kv >= kvFloor && others >= floor) {
             return cursors;
         }
@@ -89,15 +91,15 @@ public final class Garbage {
     }
 
     private void deleteSuperseded(
-            ChangeRows.Changed changed, boolean ofKv, boolean ofOthers, ByteBatch batch) {
-        boolean isKvDue = ofKv && changed.revision() <= marks.floors().kv();
-        boolean isOthersDue = ofOthers && changed.revision() <= marks.floors().history();
+            ChangeRows.ChangeSet changed, boolean ofKv, boolean ofOthers, ByteBatch batch) {
+        boolean isKvDue = ofKv && changed.revision() <= metadata.floors().kv();
+        boolean isOthersDue = ofOthers && changed.revision() <= metadata.floors().history();
         for (var touched : changed.touched()) {
             boolean isDue = Keyspace.isKv(touched.key()) ? isKvDue : isOthersDue;
             if (isDue && touched.previous() > 0) {
                 long end = changed.revision();
                 batch.delete(ColumnFamily.ENDED, VersionRecords.ended(end, touched.key()));
-                if (VersionRecords.isNoted(end, !touched.isPut())) {
+                if (VersionRecords.isIndexed(end, !touched.isPut())) {
                     batch.delete(
                             ColumnFamily.ENDED_KEY, VersionRecords.endedKey(touched.key(), end));
                 }
@@ -105,9 +107,9 @@ public final class Garbage {
         }
     }
 
-    /// The revision before which none is left. The next piece begins there: to walk over what this
-    /// one has deleted would cost more each time.
-    private long outcomes(ByteBatch batch) {
+    /// Deletes old outcomes, and returns the revision before which none is left. The next step
+    /// starts there, because scanning over the tombstones would get slower each time.
+    private long collectOutcomes(ByteBatch batch) {
         try (var ages = ages()) {
             while (ages.next()) {
                 if (isFull(batch)) {
@@ -119,20 +121,20 @@ public final class Garbage {
                 }
                 batch.delete(ColumnFamily.OUTCOME_AGE, ages.key());
             }
-            return marks.floors().outcome();
+            return metadata.floors().outcome();
         }
     }
 
     private void forget(byte[] firstId, ByteBatch batch) {
         var row = rows.get(ColumnFamily.OUTCOME, firstId);
-        if (row != null && OutcomeRow.decode(row).isGarbage(marks.floors().outcome())) {
+        if (row != null && OutcomeRow.decode(row).isGarbage(metadata.floors().outcome())) {
             batch.delete(ColumnFamily.OUTCOME, firstId);
         }
     }
 
     private ByteCursor ages() {
-        var from = MetaRows.outcomeAge(marks.cursors().outcomes(), 0);
-        var to = MetaRows.outcomeAge(marks.floors().outcome(), 0);
+        var from = MetaRows.outcomeAge(metadata.cursors().outcomes(), 0);
+        var to = MetaRows.outcomeAge(metadata.floors().outcome(), 0);
         return rows.scan(ColumnFamily.OUTCOME_AGE, from, to, false);
     }
 }

@@ -4,34 +4,34 @@ import dev.mainstay.statemachine.mvcc.ReadView.Visitor;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import org.jspecify.annotations.Nullable;
 
-/// Walks keys as one revision saw them: those that exist now, merged with those of `ended_key`,
-/// where all are that were deleted since.
+/// Scans keys as of a past revision. It merges the keys of `current` with those of `ended_key`,
+/// which lists every key deleted since.
 final class HistoricalScan {
 
     private final StateReader reader;
     private final ByteCursor newest;
-    private final ByteCursor noted;
+    private final ByteCursor indexed;
     private final long revision;
     private final boolean descending;
 
-    /// Whether `noted` stands at a row that was not looked at.
-    private boolean hasNoted;
+    /// Whether the cursor over `ended_key` is at a row that was not yet consumed.
+    private boolean hasIndexed;
 
     HistoricalScan(
             StateReader reader,
             ByteCursor newest,
-            ByteCursor noted,
+            ByteCursor indexed,
             long revision,
             boolean descending) {
         this.reader = reader;
         this.newest = newest;
-        this.noted = noted;
+        this.indexed = indexed;
         this.revision = revision;
         this.descending = descending;
     }
 
     void run(Visitor visitor) {
-        hasNoted = noted.next();
+        hasIndexed = indexed.next();
         var ended = nextEnded();
         boolean wantsMore = true;
         while (wantsMore && newest.next()) {
@@ -67,11 +67,12 @@ final class HistoricalScan {
         return descending ? order > 0 : order < 0;
     }
 
-    /// The next key with an end after `revision`, and the first such.
+    /// Returns the next key that `ended_key` lists with an end after `revision`, with the earliest
+    /// such end.
     private @Nullable Ended nextEnded() {
         Ended found = null;
-        while (hasNoted) {
-            var row = noted.key();
+        while (hasIndexed) {
+            var row = indexed.key();
             long end = VersionRecords.endOf(row);
             if (end > revision) {
                 var key = VersionRecords.unescape(row);
@@ -83,7 +84,7 @@ final class HistoricalScan {
                     found = new Ended(key, end);
                 }
             }
-            hasNoted = noted.next();
+            hasIndexed = indexed.next();
         }
         return found;
     }

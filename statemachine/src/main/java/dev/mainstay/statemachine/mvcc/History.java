@@ -2,24 +2,24 @@ package dev.mainstay.statemachine.mvcc;
 
 import org.jspecify.annotations.Nullable;
 
-/// What was committed, transaction by transaction, as one state still knows it. Belongs to its
-/// [ReadView], and is closed with it.
+/// Reads the committed transactions that one state still retains, by LSN. Valid until its
+/// [ReadView] is closed.
 ///
-/// Places are LSNs. Those of transactions are where their commands end, so what is behind the
-/// position of a state is exactly what that state does not show.
+/// A transaction's LSN is the end of its command. So the transactions with an LSN above a state's
+/// position are exactly those that the state does not show.
 public final class History {
 
     private final StateReader reader;
-    private final StateMetadata marks;
+    private final StateMetadata metadata;
 
-    History(StateReader reader, StateMetadata marks) {
+    History(StateReader reader, StateMetadata metadata) {
         this.reader = reader;
-        this.marks = marks;
+        this.metadata = metadata;
     }
 
-    /// The LSN from which on all is kept.
+    /// Returns the LSN after which the history is complete.
     public long begin() {
-        long floor = marks.floors().history();
+        long floor = metadata.floors().history();
         try (var changes = ChangeRows.walk(reader.rows(), floor)) {
             // The floor's own row stays. If there is none, nothing was ever deleted.
             var first = changes.nextPart();
@@ -27,13 +27,13 @@ public final class History {
         }
     }
 
-    /// Walks the transactions that were committed behind `lsn`, which is [#begin] or more.
+    /// Walks the transactions committed after `lsn`, which must be at least [#begin].
     public ChangeRows.Walk after(long lsn) {
-        return ChangeRows.walkAfter(reader.rows(), lsn, marks.position().revision());
+        return ChangeRows.walkAfter(reader.rows(), lsn, metadata.position().revision());
     }
 
-    /// The LSN from which on `revision` is shown, which is the history's floor or more. 0 for the
-    /// one with which the state began.
+    /// Returns the LSN at which `revision` became visible, or 0 for the state's initial revision.
+    /// `revision` must be at least the history floor.
     public long lsnOf(long revision) {
         try (var changes = ChangeRows.walk(reader.rows(), revision)) {
             var first = changes.nextPart();
@@ -41,28 +41,29 @@ public final class History {
         }
     }
 
-    /// The revision that is shown at `lsn`, which is [#begin] or more.
+    /// Returns the revision that is visible at `lsn`, which must be at least [#begin].
     public long revisionAt(long lsn) {
         try (var changes = after(lsn)) {
             var next = changes.nextPart();
-            return next == null ? marks.position().revision() : next.revision() - 1;
+            return next == null ? metadata.position().revision() : next.revision() - 1;
         }
     }
 
-    /// What `revision` wrote under the key; null if that is gone, as rows of a dropped table are.
+    /// Returns the version that `revision` wrote, or null if it is gone, as the rows of a dropped
+    /// table are.
     public @Nullable Version written(Key key, long revision) {
         return reader.written(key, revision);
     }
 
-    /// The oldest version of the key that was written after `revision`, also if the key was deleted
-    /// since; null if none is kept.
+    /// Returns the oldest retained version written after `revision`, even if the key was deleted
+    /// since, or null.
     public @Nullable Version firstWrittenAfter(Key key, long revision) {
         return reader.firstWrittenAfter(key, revision);
     }
 
-    /// Whether the key, which existed at revision `from`, was not deleted before revision `until`,
-    /// which replaced or deleted it.
-    public boolean hasLasted(Key key, long from, long until) {
+    /// Returns whether the key existed without interruption from revision `from` until revision
+    /// `until` overwrote or deleted it.
+    public boolean hasExistedBetween(Key key, long from, long until) {
         var version = ended(key, until);
         while (version != null && version.modRevision() > from) {
             version = ended(key, version.modRevision());
@@ -70,7 +71,7 @@ public final class History {
         return version != null;
     }
 
-    /// What `revision` replaced or deleted under the key.
+    /// Returns the version that `revision` overwrote or deleted, or null.
     public @Nullable Version ended(Key key, long revision) {
         return reader.ended(revision, key);
     }

@@ -17,7 +17,7 @@ public final class Key implements Comparable<Key> {
         return new Key(bytes.clone());
     }
 
-    /// Without a copy: the caller gives the array away.
+    /// Wraps the array without copying it. The caller must not change it afterwards.
     public static Key wrap(byte[] bytes) {
         return new Key(bytes);
     }
@@ -35,7 +35,7 @@ public final class Key implements Comparable<Key> {
         return bytes.clone();
     }
 
-    /// The key's own bytes, without a copy: only for reading.
+    /// Returns the key's own array, which the caller must not change.
     public byte[] bytes() {
         return bytes;
     }

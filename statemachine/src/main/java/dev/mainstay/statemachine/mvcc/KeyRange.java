@@ -11,7 +11,7 @@ public record KeyRange(Key from, @Nullable Key to) {
         return new KeyRange(key, key.successor());
     }
 
-    /// Whether only [#from] can lie in it.
+    /// Returns whether [#from] is the only key that the range can contain.
     public boolean isOneKey() {
         if (to == null || to.length() != from.length() + 1) {
             return false;
@@ -29,7 +29,7 @@ public record KeyRange(Key from, @Nullable Key to) {
         return from.compareTo(key) <= 0 && (to == null || key.compareTo(to) < 0);
     }
 
-    /// The same for the store.
+    /// Returns this range as the byte store's type.
     public Span span() {
         return new Span(from.bytes(), to == null ? null : to.bytes());
     }

@@ -2,16 +2,17 @@ package dev.mainstay.statemachine.mvcc;
 
 import java.util.Arrays;
 
-/// The first byte of every stored key says whose it is. Part of the disk format.
+/// The first byte of every stored key, which names the subsystem that owns the key. Part of the
+/// disk format.
 public final class Keyspace {
 
     /// Keys of the etcd API.
     public static final byte KV = 'k';
 
-    /// What the server itself keeps in the replicated state.
+    /// The server's own keys in the replicated state.
     public static final byte SYSTEM = 's';
 
-    /// The SQL catalog: descriptors of tables and all else that DDL makes.
+    /// The SQL catalog: the descriptors of tables and of all other objects that DDL creates.
     public static final byte CATALOG = 'c';
 
     /// Rows and index entries of SQL tables.
@@ -23,8 +24,8 @@ public final class Keyspace {
     public static final KeyRange ALL_CATALOG =
             new KeyRange(Key.copyOf(CATALOG), Key.copyOf((byte) (CATALOG + 1)));
 
-    /// Replication slots. Each value begins with eight bytes: the revision from which on history
-    /// shall be kept, or 0.
+    /// The keys of replication slots. Each value begins with eight bytes: the oldest revision that
+    /// the slot needs, or 0.
     public static final KeyRange SLOTS =
             new KeyRange(
                     Key.copyOf(CATALOG, CatalogPrefix.SLOT),
@@ -53,13 +54,14 @@ public final class Keyspace {
         return stored.length() > 0 && stored.bytes()[0] == KV;
     }
 
-    /// Whether the key belongs to SQL: its versions have a revision and nothing else of etcd's.
+    /// Returns whether the key belongs to SQL. Its versions have only a mod revision, and none of
+    /// etcd's other fields.
     public static boolean isSql(byte[] stored) {
         return stored.length > 0 && (stored[0] == TABLE || stored[0] == CATALOG);
     }
 
-    /// Whether the key is one of [#CATALOG] that statements read and DDL alone writes: behind the
-    /// first byte, a small letter begins an object's key, and `E` is written with each change.
+    /// Returns whether the key is a *definition*: a [#CATALOG] key that statements read and only
+    /// DDL writes. Definitions are the descriptors of objects and the catalog's epoch.
     public static boolean isDefinition(byte[] stored) {
         return stored.length > 1
                 && stored[0] == CATALOG
@@ -68,7 +70,7 @@ public final class Keyspace {
                                 && stored[1] <= CatalogPrefix.LAST_OBJECT));
     }
 
-    /// Whether the key is one of [#CATALOG] that exists as long as something has a name.
+    /// Returns whether the key is a [#CATALOG] key that reserves the name of an object.
     public static boolean isName(Key stored) {
         return stored.length() > 1
                 && stored.bytes()[0] == CATALOG

@@ -2,8 +2,8 @@ package dev.mainstay.statemachine.mvcc;
 
 import java.util.Arrays;
 
-/// The rows of the lease family: `L id` to the TTL in seconds, and `K id key` to nothing for each
-/// key that hangs on the lease. Ids sort as signed numbers.
+/// Encodes the column family `lease`. `L id` maps to the TTL in seconds, and an empty row `K id
+/// key` exists for each attached key. Ids sort as signed numbers.
 public final class LeaseRows {
 
     private static final byte LEASE = 'L';

@@ -2,7 +2,7 @@ package dev.mainstay.statemachine.mvcc;
 
 import java.io.Serial;
 
-/// Stored or transmitted bytes do not have the form that they should have.
+/// Thrown when stored or transmitted bytes cannot be decoded.
 public final class MalformedBytesException extends RuntimeException {
 
     @Serial private static final long serialVersionUID = 1;
@@ -14,7 +14,7 @@ public final class MalformedBytesException extends RuntimeException {
         this.offset = offset;
     }
 
-    /// Where in the bytes it shows, from 0.
+    /// Returns the offset of the error, from 0.
     public int offset() {
         return offset;
     }

@@ -3,19 +3,19 @@ package dev.mainstay.statemachine.mvcc;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// The rows of the meta family: `p` to the [StateMetadata], `s name` to a setting, `m n` to the
-/// revision at which the LSN reached `n` MB. And those of `outcome_age`: a revision and a log index
-/// to the keys of outcome rows.
+/// Encodes the column family `meta`: `p` maps to the [StateMetadata], `s name` to a setting, and `m
+/// n` to the revision at which the LSN reached `n` MB. Also encodes the keys of `outcome_age`,
+/// which are a revision and a log index.
 public final class MetaRows {
 
-    private static final byte MARKS = 'p';
+    private static final byte METADATA = 'p';
     private static final byte SETTING = 's';
     private static final byte MEGABYTE = 'm';
 
     private MetaRows() {}
 
-    public static byte[] marks() {
-        return new byte[] {MARKS};
+    public static byte[] metadata() {
+        return new byte[] {METADATA};
     }
 
     public static byte[] setting(String name) {

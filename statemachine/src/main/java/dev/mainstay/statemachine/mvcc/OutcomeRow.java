@@ -2,14 +2,14 @@ package dev.mainstay.statemachine.mvcc;
 
 import org.jspecify.annotations.Nullable;
 
-/// The verdicts that one entry gave to ids which follow each other, as `outcome` has them.
+/// A row of the column family `outcome`: the verdicts that one entry gave to consecutive ids.
 ///
-/// @param revision the entry's last, or [#UNKNOWN]
-/// @param count how many there are
-/// @param verdicts stands before the first
+/// @param revision the entry's last revision, or [#UNKNOWN]
+/// @param count the number of verdicts
+/// @param verdicts positioned at the first verdict
 public record OutcomeRow(long revision, long count, ByteSource verdicts) {
 
-    /// Of a row of the first format, which begins with its count.
+    /// The revision of a row in the first format, which stores none and begins with its count.
     private static final long UNKNOWN = Long.MAX_VALUE;
 
     public static OutcomeRow decode(byte[] row) {
@@ -25,8 +25,8 @@ public record OutcomeRow(long revision, long count, ByteSource verdicts) {
         return sink.varint(0).varint(revision).varint(count).raw(verdicts).toByteArray();
     }
 
-    /// Whether a collector of what is older than `floor` may delete it: not if its id has been used
-    /// again since.
+    /// Returns whether garbage collection up to `floor` may delete the row. A newer row means that
+    /// its id was used again.
     boolean isGarbage(long floor) {
         return revision < floor || revision == UNKNOWN;
     }

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A fixed state, readable from any thread until closed. Cheap to hold, but it keeps old versions
-/// and files alive.
+/// A snapshot of the state, readable from any thread until it is closed. Holding a view is cheap,
+/// but keeps old versions and files alive.
 ///
-/// Methods with a revision answer as of that revision: it must be at least the floor that guards
-/// the key, [#kvFloor] or [#historyFloor], and at most `position().revision()`; else they throw
-/// [IllegalArgumentException]. Callers compare first.
+/// A method with a revision parameter reads as of that revision. The revision must be at least the
+/// key's floor, [#kvFloor] or [#historyFloor], and at most `position().revision()`. Callers check
+/// this first; otherwise the method throws [IllegalArgumentException].
 public interface ReadView extends AutoCloseable {
 
     Position position();
@@ -21,30 +21,32 @@ public interface ReadView extends AutoCloseable {
     /// Reads of any key below this revision are refused.
     long historyFloor();
 
-    /// Attempts whose `since` lies below this revision have no known outcome any more.
+    /// Commands whose `since` is below this revision are refused, because their verdicts may be
+    /// forgotten.
     long outcomeFloor();
 
     @Nullable Version get(Key key);
 
     @Nullable Version get(Key key, long revision);
 
-    /// One of SQL's keys as it is stored: a revision of 8 bytes, then the value. For reading only.
+    /// Returns the stored record of a SQL key: an 8-byte revision, then the value. The caller must
+    /// not change the array.
     byte @Nullable [] record(byte[] key);
 
-    /// Walks SQL's keys `from <= key < to` as they are stored. The caller closes the cursor.
+    /// Scans the stored records of the SQL keys `from <= key < to`. The caller closes the cursor.
     ByteCursor records(byte[] from, byte @Nullable [] to, boolean descending);
 
-    /// Walks the keys of `range` in order as of `revision`, until `visitor` says stop.
+    /// Scans the keys of `range` in order as of `revision`, until `visitor` returns false.
     void scan(KeyRange range, long revision, boolean descending, Visitor visitor);
 
     /// The number of keys in `range` as of `revision`.
     long count(KeyRange range, long revision);
 
-    /// How many keys more `range` has now than at revision `since`, which must be one that [#count]
-    /// takes. Reads what was changed since then, and no values.
+    /// Returns how many more keys `range` has now than at revision `since`, which must be readable.
+    /// Reads only the changes since then, and no values.
     long growth(KeyRange range, long since);
 
-    /// Only of a state on this node.
+    /// Returns the history of this state. Views of another node's state have none.
     default History history() {
         throw new UnsupportedOperationException("not a state of this node");
     }
@@ -54,8 +56,8 @@ public interface ReadView extends AutoCloseable {
     /// All leases, by id.
     List<LeaseState> leases();
 
-    /// The keys that hang on a lease, in key order, until they have `bytesMax` bytes together: then
-    /// there may be more.
+    /// Returns the keys attached to a lease, in key order. The list may be incomplete once it
+    /// reaches `bytesMax` bytes.
     List<Key> leaseKeys(long id, long bytesMax);
 
     /// The value of a replicated setting, or null.

@@ -7,51 +7,51 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A read view over a snapshot of the byte store, with the marks that lie in it.
+/// The [ReadView] over a snapshot of the byte store and the metadata of that snapshot.
 public final class SnapshotView implements ReadView {
 
-    private final OpenState state;
+    private final SharedSnapshot state;
     private final ByteSnapshot snapshot;
     private final StateReader reader;
-    private final StateMetadata marks;
+    private final StateMetadata metadata;
 
     /// Guarded by `this`.
     private boolean isClosed;
 
-    /// The view leaves the state when it is closed.
-    SnapshotView(OpenState state) {
+    /// Takes over one reference to `state`, which [#close] releases.
+    SnapshotView(SharedSnapshot state) {
         this.state = state;
         snapshot = state.snapshot;
         reader = state.reader;
-        marks = state.marks;
+        metadata = state.metadata;
     }
 
     public StateReader reader() {
         return reader;
     }
 
-    public StateMetadata marks() {
-        return marks;
+    public StateMetadata metadata() {
+        return metadata;
     }
 
     @Override
     public Position position() {
-        return marks.position();
+        return metadata.position();
     }
 
     @Override
     public long kvFloor() {
-        return marks.floors().kv();
+        return metadata.floors().kv();
     }
 
     @Override
     public long historyFloor() {
-        return marks.floors().history();
+        return metadata.floors().history();
     }
 
     @Override
     public long outcomeFloor() {
-        return marks.floors().outcome();
+        return metadata.floors().outcome();
     }
 
     @Override
@@ -124,7 +124,7 @@ public final class SnapshotView implements ReadView {
 
     @Override
     public History history() {
-        return new History(reader, marks);
+        return new History(reader, metadata);
     }
 
     @Override
@@ -153,7 +153,8 @@ public final class SnapshotView implements ReadView {
         return reader.settings(prefix);
     }
 
-    /// The newest revision whose commit time is at most `micros`, not below the history floor.
+    /// Returns the newest revision committed at or before `micros`, but none below the lower of the
+    /// history floor and the outcome floor.
     public long revisionAt(long micros) {
         // The rows of changes go as far back as the lower of the two floors.
         long low = Math.max(1, Math.min(historyFloor(), outcomeFloor()));
@@ -179,7 +180,7 @@ public final class SnapshotView implements ReadView {
             }
             isClosed = true;
         }
-        state.leave();
+        state.release();
     }
 
     private boolean isNow(long revision) {

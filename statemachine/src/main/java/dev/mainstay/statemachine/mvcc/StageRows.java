@@ -1,7 +1,7 @@
 package dev.mainstay.statemachine.mvcc;
 
-/// The rows of the family of parts: the transaction's number and the part's, to the command that
-/// brought it.
+/// Encodes the keys of the column family `stage`: a transaction number and a part number. The value
+/// is the `Stage` command.
 public final class StageRows {
 
     private StageRows() {}

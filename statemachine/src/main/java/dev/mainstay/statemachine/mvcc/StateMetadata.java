@@ -1,10 +1,10 @@
 package dev.mainstay.statemachine.mvcc;
 
-/// Everything about a state that is a number; one row of the meta family, written with every batch.
+/// The counters of a state: its position, floors, hash sums and garbage collection progress. They
+/// are one row of `meta`, written with every batch.
 ///
-/// @param incarnation the last one that was given to a node
-/// @param recentBound changes above this revision lie within the last 64 MB of LSN, or are a little
-///   older; a function of the log alone
+/// @param incarnation the last incarnation number given to a node
+/// @param recentBound the revision of about 64 MB of LSN ago; it depends on the log alone
 public record StateMetadata(
         Position position,
         Floors floors,
@@ -31,9 +31,9 @@ public record StateMetadata(
     /// Sums of hashes: over KV keys, over all else in the state, over all verdicts ever given.
     public record Sums(long kv, long others, long verdicts) {}
 
-    /// How far garbage was collected: superseded versions up to this revision are gone, of KV keys
-    /// and of all others; so are outcomes older than `outcomes`, and rows of `changes` below
-    /// `rows`.
+    /// The progress of garbage collection. Superseded versions are deleted up to revision `kv` for
+    /// KV keys and up to `others` for all other keys. Outcomes are deleted below `outcomes`, and
+    /// rows of `changes` below `rows`.
     public record Cursors(long kv, long others, long outcomes, long rows) {}
 
     public StateMetadata withPosition(Position newPosition) {
@@ -73,9 +73,9 @@ public record StateMetadata(
         var floors = new Floors(source.int64(), source.int64(), source.int64());
         var sums = new Sums(source.int64(), source.int64(), source.int64());
         var cursors = new Cursors(source.int64(), source.int64(), source.int64(), source.int64());
-        var marks =
+        var metadata =
                 new StateMetadata(position, floors, sums, cursors, source.int64(), source.int64());
         source.end();
-        return marks;
+        return metadata;
     }
 }

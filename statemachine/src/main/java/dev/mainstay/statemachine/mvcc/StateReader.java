@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads stored rows as versions, leases and settings: of now from `current` alone, of the past
-/// from what was ended too. Checks no floor. As thread-safe as its reader.
+/// Decodes stored rows as versions, leases and settings. The newest versions come from `current`,
+/// past ones also from `ended`. It checks no floor, and is as thread-safe as its [ByteReader].
 public final class StateReader {
 
-    private static final int LOOKS_MAX = 1_000;
+    private static final int VERSIONS_CHECKED_MAX = 1_000;
 
     private final ByteReader rows;
 
@@ -26,8 +26,8 @@ public final class StateReader {
         return rows;
     }
 
-    public StateMetadata marks() {
-        var row = rows.get(ColumnFamily.META, MetaRows.marks());
+    public StateMetadata metadata() {
+        var row = rows.get(ColumnFamily.META, MetaRows.metadata());
         return row == null ? StateMetadata.EMPTY : StateMetadata.decode(row);
     }
 
@@ -36,14 +36,14 @@ public final class StateReader {
         return row == null ? null : VersionRecords.version(key.bytes(), row);
     }
 
-    /// The version that `revision` saw.
+    /// Returns the key's version as of `revision`, or null.
     public @Nullable Version get(Key key, long revision) {
         var newest = rows.get(ColumnFamily.CURRENT, key.bytes());
         if (newest != null && VersionRecords.modRevision(newest) <= revision) {
             return VersionRecords.version(key.bytes(), newest);
         }
-        long noted = firstNoted(key, revision);
-        return older(noted > 0 ? endedRow(noted, key) : newest, key, revision);
+        long indexed = firstIndexedEnd(key, revision);
+        return older(indexed > 0 ? endedRow(indexed, key) : newest, key, revision);
     }
 
     /// The oldest version that was written after `revision`, or null if none is kept.
@@ -51,7 +51,7 @@ public final class StateReader {
         long end = revision;
         byte[] row;
         do {
-            end = firstNoted(key, end);
+            end = firstIndexedEnd(key, end);
             row = end > 0 ? endedRow(end, key) : rows.get(ColumnFamily.CURRENT, key.bytes());
         } while (end > 0 && (row == null || VersionRecords.modRevision(row) <= revision));
         byte[] first = null;
@@ -62,17 +62,17 @@ public final class StateReader {
         return first == null ? null : VersionRecords.version(key.bytes(), first);
     }
 
-    /// The first noted end of a version of the key after `revision`, or 0.
-    private long firstNoted(Key key, long revision) {
+    /// Returns the first revision after `revision` that `ended_key` lists for the key, or 0.
+    private long firstIndexedEnd(Key key, long revision) {
         var from = VersionRecords.endedKey(key, revision + 1);
         var to = VersionRecords.endedKey(key, Long.MAX_VALUE);
-        try (var noted = rows.scan(ColumnFamily.ENDED_KEY, from, to, false)) {
-            return noted.next() ? VersionRecords.endOf(noted.key()) : 0;
+        try (var indexed = rows.scan(ColumnFamily.ENDED_KEY, from, to, false)) {
+            return indexed.next() ? VersionRecords.endOf(indexed.key()) : 0;
         }
     }
 
-    /// The version that `revision` saw: that of `row`, or one before it. Between the two the key
-    /// must not have been deleted.
+    /// Returns the version as of `revision`, by following the chain of older versions from `row`.
+    /// The key must not have been deleted between the two.
     @Nullable Version older(byte @Nullable [] row, Key key, long revision) {
         var older = row;
         while (older != null && VersionRecords.modRevision(older) > revision) {
@@ -82,11 +82,11 @@ public final class StateReader {
         return older == null ? null : VersionRecords.version(key.bytes(), older);
     }
 
-    /// Whether the key, which existed at `revision`, has never been deleted since. Looks at its
-    /// newest [#LOOKS_MAX] versions.
-    public boolean hasLasted(Key key, long revision) {
+    /// Returns whether the key, which existed at `revision`, has not been deleted since. Checks
+    /// only its newest [#VERSIONS_CHECKED_MAX] versions.
+    public boolean hasExistedSince(Key key, long revision) {
         var row = rows.get(ColumnFamily.CURRENT, key.bytes());
-        for (int i = 0; i < LOOKS_MAX && row != null; i++) {
+        for (int i = 0; i < VERSIONS_CHECKED_MAX && row != null; i++) {
             if (VersionRecords.modRevision(row) <= revision) {
                 return true;
             }
@@ -127,7 +127,7 @@ public final class StateReader {
         }
     }
 
-    /// Walks the versions that `revision` saw.
+    /// Scans the versions as of `revision`.
     public void scan(KeyRange range, long revision, boolean descending, Visitor visitor) {
         if (range.isEmpty()) {
             return;
@@ -137,13 +137,13 @@ public final class StateReader {
         var escapedEnd = to == null ? null : VersionRecords.escape(to);
         var from = range.from();
         try (var newest = rows.scan(ColumnFamily.CURRENT, from.bytes(), end, descending);
-                var noted =
+                var indexed =
                         rows.scan(
                                 ColumnFamily.ENDED_KEY,
                                 VersionRecords.escape(from),
                                 escapedEnd,
                                 descending)) {
-            new HistoricalScan(this, newest, noted, revision, descending).run(visitor);
+            new HistoricalScan(this, newest, indexed, revision, descending).run(visitor);
         }
     }
 
@@ -173,8 +173,8 @@ public final class StateReader {
         return found;
     }
 
-    /// The keys that hang on a lease, in order, until there are `atMost` or they have `bytesMax`
-    /// bytes together.
+    /// Returns the keys attached to a lease, in order, up to `atMost` keys or a total of `bytesMax`
+    /// bytes.
     public List<Key> leaseKeys(long id, int atMost, long bytesMax) {
         var found = new ArrayList<Key>();
         long bytes = 0;
@@ -189,7 +189,7 @@ public final class StateReader {
         return found;
     }
 
-    /// As [#leaseKeys], or null if that would have to wait for a disk.
+    /// Like [#leaseKeys], but returns null instead of waiting for the disk.
     public @Nullable List<Key> leaseKeysInMemory(long id, long bytesMax) {
         var span = new Span(LeaseRows.firstKey(id), LeaseRows.endOfKeys(id));
         var rows = this.rows.peekKeys(ColumnFamily.LEASE, span, bytesMax);

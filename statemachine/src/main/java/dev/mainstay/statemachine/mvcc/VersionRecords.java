@@ -2,13 +2,14 @@ package dev.mainstay.statemachine.mvcc;
 
 import java.util.Arrays;
 
-/// The stored forms of one version: in `current` under the key alone, in `ended` under the revision
-/// that superseded or deleted it and the key, so that what is written together lies together. Both
-/// have `mod create version lease value`, and of SQL's keys `mod value`. All numbers are 64-bit
-/// big-endian.
+/// Encodes the stored records of versions. `current` holds the newest version under its key.
+/// `ended` holds an old version under the revision that overwrote or deleted it, followed by the
+/// key, so that rows written together are adjacent. A record is `mod create version lease value`,
+/// or `mod value` for a SQL key. All numbers are 64-bit big-endian.
 ///
-/// `ended_key` has the escaped key and such a revision, and no value: of every deletion, and of one
-/// in four of the other changes. There a search for a version of the past begins.
+/// `ended_key` is a sparse index into `ended`, where the search for a past version begins. Its rows
+/// are the escaped key and the ending revision, with no value. It lists every deletion, and one in
+/// four of the other changes.
 public final class VersionRecords {
 
     /// Where the value begins in a record of one of SQL's keys.
@@ -51,8 +52,8 @@ public final class VersionRecords {
         return BigEndian.int64(row, 0);
     }
 
-    /// Whether `revision` came before the key was created. SQL's records do not say it: then the
-    /// search for an older version finds none.
+    /// Returns whether the key was created after `revision`. SQL records have no create revision,
+    /// so the result is false and the search for an older version then finds none.
     static boolean isCreatedAfter(long revision, byte[] key, byte[] row) {
         return !Keyspace.isSql(key) && BigEndian.int64(row, 8) > revision;
     }
@@ -65,17 +66,17 @@ public final class VersionRecords {
         return row;
     }
 
-    /// The place in `ended` behind all versions that ended at `revision` or earlier.
+    /// Returns the first key of `ended` after all versions that ended at or before `revision`.
     public static byte[] endedAfter(long revision) {
         var row = new byte[8];
         BigEndian.int64(row, 0, revision == Long.MAX_VALUE ? revision : revision + 1);
         return row;
     }
 
-    /// Whether a revision that ended a version has a row in `ended_key`. Deletions always have one.
-    /// For other changes the hash of the revision decides, not a counter, so that no regular order
-    /// of writes leaves a key without any.
-    public static boolean isNoted(long end, boolean isDeletion) {
+    /// Returns whether a revision that ended a version gets a row in `ended_key`. Deletions always
+    /// do. For other changes a hash of the revision decides, because with a counter a regular write
+    /// pattern could leave a key without any row.
+    public static boolean isIndexed(long end, boolean isDeletion) {
         return isDeletion || (Hash64.of(0, end) & 3) == 0;
     }
 
@@ -90,8 +91,8 @@ public final class VersionRecords {
         return BigEndian.int64(endedKey, endedKey.length - 8);
     }
 
-    /// Keeps the order of keys and lets none be the beginning of another: 0 becomes `0 255`, the
-    /// end is `0 0`.
+    /// Escapes a key so that order is preserved and no key is a prefix of another: 0 becomes `0
+    /// 255`, and `0 0` ends the key.
     static byte[] escape(Key key) {
         var bytes = key.bytes();
         int zeros = 0;

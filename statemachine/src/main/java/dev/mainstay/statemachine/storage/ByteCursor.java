@@ -1,6 +1,6 @@
 package dev.mainstay.statemachine.storage;
 
-/// A walk over entries in key order. Starts before the first; belongs to one thread.
+/// Iterates over entries in key order, starting before the first. Belongs to one thread.
 public interface ByteCursor extends AutoCloseable {
 
     /// Steps to the next entry; false when there is none.

@@ -4,19 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads of one state of a [ByteStore]: the newest, or a fixed one.
+/// Reads a [ByteStore], either its newest state or a snapshot.
 public interface ByteReader {
 
     /// The value under `key`, or null. The caller may keep the array.
     byte @Nullable [] get(ColumnFamily family, byte[] key);
 
-    /// What [#get] gives, if that is known without waiting for a disk, else null.
+    /// Like [#get], but returns null instead of waiting for the disk.
     default @Nullable Peeked peek(ColumnFamily family, byte[] key) {
         return new Peeked(get(family, key));
     }
 
-    /// The first keys of `span`, until they have `bytesMax` bytes together; null if that is not
-    /// known without waiting for a disk.
+    /// Returns the first keys of `span`, up to a total of `bytesMax` bytes. Returns null instead of
+    /// waiting for the disk.
     default @Nullable List<byte[]> peekKeys(ColumnFamily family, Span span, long bytesMax) {
         var found = new ArrayList<byte[]>();
         long bytes = 0;
@@ -29,17 +29,17 @@ public interface ByteReader {
         return found;
     }
 
-    /// Whether reads have lately waited for the disk again and again.
+    /// Returns whether recent reads have often waited for the disk.
     default boolean isWaitingForDisk() {
         return false;
     }
 
-    /// Brings what lies under `keys` and in `spans` into memory, from many places of the disk at a
-    /// time: reads of them wait no more.
+    /// Loads `keys` and `spans` into the cache with parallel disk reads, so that later reads do not
+    /// wait.
     default void readAhead(ColumnFamily family, List<byte[]> keys, List<Span> spans) {}
 
-    /// Brings the beginning of a span into memory: as much as a writer can need of it. The caller
-    /// waits for the disk instead of the writer.
+    /// Loads the start of a span into the cache, as much as one entry can need. The caller waits
+    /// for the disk so that the apply thread need not.
     default void readAhead(ColumnFamily family, Span span) {}
 
     /// The keys with `from <= key < to`; `to` null: to the end.
@@ -56,11 +56,11 @@ public interface ByteReader {
         }
     }
 
-    /// What lies under a key, or null for nothing.
+    /// The result of [#peek]. `value` is null if the key is absent.
     record Peeked(byte @Nullable [] value) {}
 
-    /// As an ascending [#scan], for what is read for the last time: it takes no place in memory
-    /// from what is read often.
+    /// Like an ascending [#scan], but does not fill the cache. For data that will not be read
+    /// again.
     default ByteCursor scanOnce(ColumnFamily family, byte[] from, byte[] to) {
         return scan(family, from, to, false);
     }

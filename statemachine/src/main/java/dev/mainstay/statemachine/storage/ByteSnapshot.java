@@ -1,7 +1,6 @@
 package dev.mainstay.statemachine.storage;
 
-/// A fixed state, readable from any thread until closed, also when the store itself is closed
-/// before.
+/// A snapshot, readable from any thread until it is closed, even if the store is closed first.
 public interface ByteSnapshot extends ByteReader, AutoCloseable {
 
     @Override

@@ -3,10 +3,11 @@ package dev.mainstay.statemachine.storage;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// An ordered, atomic byte store without a log of its own: what was written survives a crash only
-/// once it was flushed, and always as a prefix of the batches, across all families.
+/// An ordered byte store with atomic batches and no write-ahead log. A write is sure to survive a
+/// crash only after a flush. What survives is always a prefix of the batches, across all column
+/// families.
 ///
-/// Every failure of the disk is a [StorageFailure]; after one the store accepts no more writes.
+/// Every disk failure is a [StorageFailure], after which the store accepts no more writes.
 public interface ByteStore extends ByteReader, AutoCloseable {
 
     ByteSnapshot openSnapshot();
@@ -22,30 +23,30 @@ public interface ByteStore extends ByteReader, AutoCloseable {
     /// Starts making what is written so far durable, and returns at once.
     void startFlush();
 
-    /// While `isShort`, what is deleted gives its space back soon after the next flush. Otherwise
-    /// that may wait until much else is written, as merging more at a time takes less work. Any
-    /// thread.
-    default void spaceIsShort(boolean isShort) {}
+    /// Sets whether disk space is short. If it is, compaction reclaims deleted data soon after the
+    /// next flush. Otherwise compaction may wait, since larger compactions take less work in total.
+    /// Thread-safe.
+    default void setSpaceShort(boolean isShort) {}
 
-    /// How much disk space merging may take by now. What needs more waits: when it ends, it gives
-    /// back as much and more, but a disk that is full before that ends the store. Without a limit
-    /// until this is called. Any thread.
-    default void roomToMerge(long bytes) {}
+    /// Sets how much additional disk space compactions may use; there is no limit before the first
+    /// call. A compaction that needs more waits: it would free the space in the end, but a full
+    /// disk before then would fail the store. Thread-safe.
+    default void setCompactionSpace(long bytes) {}
 
-    /// Writes an image of everything written so far into `directory`, which must not exist and must
-    /// lie on the same file system. What is in the image is durable.
+    /// Writes a durable checkpoint of everything written so far into `directory`, which must not
+    /// exist and must be on the same file system.
     void checkpoint(Path directory);
 
     /// Checks every block of the files on disk against its checksum.
     void verify();
 
-    /// Roughly how many bytes a range takes, found without reading it; 0 where that is not known.
+    /// Estimates the bytes of a range without reading it. Returns 0 if there is no estimate.
     default long sizeOf(ColumnFamily family, byte[] from, byte[] to) {
         return 0;
     }
 
-    /// Roughly how many bytes everything takes, in files and in memory that is not flushed; 0 where
-    /// that is not known.
+    /// Estimates the bytes of all data, in files and in memtables. Returns 0 if there is no
+    /// estimate.
     default long storedBytes() {
         return 0;
     }

@@ -1,7 +1,7 @@
 package dev.mainstay.statemachine.storage;
 
-/// The key spaces of a store. One atomic batch may write to all of them. The order is part of the
-/// disk format.
+/// The column families of a store. One atomic batch may write to all of them. The order is part of
+/// the disk format.
 public enum ColumnFamily {
     CURRENT,
     ENDED,

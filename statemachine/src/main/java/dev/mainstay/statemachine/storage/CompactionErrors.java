@@ -1,20 +1,20 @@
 package dev.mainstay.statemachine.storage;
 
-/// Tells errors from merges that only wait for room on the disk: RocksDB counts both together.
-/// While a merge may lack room, what is counted are such waits. If a disk fails meanwhile, the next
-/// write says so.
+/// Separates real background errors from compactions that only wait for disk space, which RocksDB
+/// counts together. While a compaction may lack space, every new error counts as a wait. A disk
+/// that fails meanwhile shows at the next write.
 final class CompactionErrors {
 
     private long counted;
     private long waits;
 
-    /// A merge that was refused before there was room may be counted after it.
+    /// Whether space was short at the last call. A compaction refused then may be counted only now.
     private boolean wasShort;
 
-    /// How many errors there were until now.
+    /// Returns the number of real errors so far.
     ///
-    /// @param count RocksDB's
-    /// @param isShort whether a merge may lack room now
+    /// @param count RocksDB's count of background errors
+    /// @param isShort whether a compaction may lack space now
     synchronized long errors(long count, boolean isShort) {
         if (isShort || wasShort) {
             waits += count - counted;

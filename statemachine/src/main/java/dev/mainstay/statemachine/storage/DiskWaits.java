@@ -6,27 +6,27 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// How often reads have lately waited for the disk. Any thread; an estimate, so that what two
-/// threads note at the same moment may count once.
+/// Estimates how often recent reads have waited for the disk. Thread-safe without locks, so
+/// concurrent samples may be lost.
 final class DiskWaits {
 
-    /// No read from memory takes so long, unless its thread has to wait for a processor.
+    /// No read from memory takes this long, unless its thread has to wait for a processor.
     private static final long WAIT_NANOS_MIN = 60_000;
 
     private static final int STEP = 16;
     private static final int FREQUENT = 64;
     private static final int LEVEL_MAX = 1_024;
 
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LongSupplier fetched;
 
-    /// Rises by [#STEP] with each wait and falls by one with each other read, so it stays at 0 as
-    /// long as fewer than one in [#STEP] wait. Volatile: read and written by all who read.
+    /// Rises by [#STEP] with each wait and falls by one with each other read, so it stays near 0
+    /// while fewer than one read in [#STEP] waits. Written by all reading threads.
     private volatile int level;
 
-    /// Volatile, like the next two, for the same reason.
-    private volatile long lookedAt = System.nanoTime() - LOOK_NANOS;
+    /// Written by all reading threads, as are the next two fields.
+    private volatile long sampledAt = System.nanoTime() - SAMPLE_NANOS;
 
     private volatile long known;
     private volatile boolean isFetching;
@@ -50,11 +50,12 @@ final class DiskWaits {
         return level >= FREQUENT;
     }
 
-    /// On a busy machine threads wait for a processor as long as others do for a disk.
+    /// Returns whether the process has recently read from a disk. On a busy machine, a slow read
+    /// may only have waited for a processor.
     private boolean isFetching() {
         long now = System.nanoTime();
-        if (now - lookedAt >= LOOK_NANOS) {
-            lookedAt = now;
+        if (now - sampledAt >= SAMPLE_NANOS) {
+            sampledAt = now;
             long bytes = fetched.getAsLong();
             isFetching = bytes != known;
             known = bytes;
@@ -62,7 +63,8 @@ final class DiskWaits {
         return isFetching;
     }
 
-    /// What Linux says of this process. Where it says nothing, a number that is never the same.
+    /// Returns the bytes that this process has read from disks, according to Linux. Elsewhere
+    /// returns a number that always changes.
     static long fetchedBytes() {
         try {
             for (var line : Files.readAllLines(Path.of("/proc/self/io"))) {

@@ -2,21 +2,21 @@ package dev.mainstay.statemachine.storage;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Counts who is using a native object, so that it is freed after its owner has closed it and the
-/// last user has left, and not before: a use after that would end the process.
+/// Counts the users of a native object, and frees it only after its owner has closed it and the
+/// last user has left. A use after free would crash the process.
 ///
-/// Any thread. The end runs once, on the thread that leaves last.
+/// Thread-safe. The object is freed once, on the thread that leaves last.
 final class NativeLifetime {
 
     private static final int CLOSED = Integer.MIN_VALUE;
 
-    /// The number of users, the owner among them until it closes; [#CLOSED] added from then on.
+    /// The number of users, including the owner until it closes. Closing adds [#CLOSED].
     private final AtomicInteger state = new AtomicInteger(1);
 
     private final String name;
     private final Runnable end;
 
-    /// @param name of what lives, for messages
+    /// @param name the object's name in error messages
     NativeLifetime(String name, Runnable end) {
         this.name = name;
         this.end = end;
@@ -47,7 +47,7 @@ final class NativeLifetime {
         return state.get() < 0;
     }
 
-    /// No use begins from now on; closing again does nothing.
+    /// Refuses new users from now on. Closing again does nothing.
     void close() {
         int before = state.getAndUpdate(now -> now < 0 ? now : CLOSED + now - 1);
         if (before == 1) {

@@ -8,7 +8,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// Threads that wait for the disk side by side. They end when nobody has needed them for a while.
+/// A thread pool for parallel disk reads. Idle threads end after a while.
 final class ParallelReads implements AutoCloseable {
 
     private static final int THREADS_MAX = 8;
@@ -27,7 +27,8 @@ final class ParallelReads implements AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /// Returns when all `reads` are done. What could not be read fails when it is needed.
+    /// Runs all `reads` and waits for them. Errors are ignored, since the real read will meet them
+    /// again.
     void run(List<Runnable> reads) {
         var shares = new ArrayList<Callable<Object>>();
         for (int first = 0; first < Math.min(THREADS_MAX, reads.size()); first++) {

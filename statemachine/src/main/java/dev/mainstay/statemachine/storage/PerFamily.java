@@ -4,27 +4,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// One thing for each family. Immutable.
+/// An immutable map with one value for each column family.
 final class PerFamily<T> {
 
     /// By the order of [ColumnFamily].
-    private final List<T> things;
+    private final List<T> values;
 
-    PerFamily(Function<ColumnFamily, T> thing) {
+    PerFamily(Function<ColumnFamily, T> valueOf) {
         var list = new ArrayList<T>();
         for (var family : ColumnFamily.values()) {
-            list.add(thing.apply(family));
+            list.add(valueOf.apply(family));
         }
-        things = List.copyOf(list);
+        values = List.copyOf(list);
     }
 
-    // On the path of every read and write; EnumMap would do, were its answer never null.
+    // Runs on every read and write. An EnumMap would do, but its result is nullable.
     @SuppressWarnings("EnumOrdinal")
     T of(ColumnFamily family) {
-        return things.get(family.ordinal());
+        return values.get(family.ordinal());
     }
 
     List<T> all() {
-        return things;
+        return values;
     }
 }

@@ -19,7 +19,7 @@ final class RocksBatch implements ByteBatch {
     /// A batch that once was bigger than this gives its memory back.
     private static final int KEPT_BYTES_MAX = 4 << 20;
 
-    /// The longest array that every JVM can make.
+    /// The longest array that every JVM can allocate.
     private static final int BYTES_MAX = Integer.MAX_VALUE - 16;
 
     private static final byte DELETE = 0x00;

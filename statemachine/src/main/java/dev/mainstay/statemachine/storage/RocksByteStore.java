@@ -18,23 +18,25 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
-/// A byte store in a RocksDB without a log of its own; reads from any thread, the rest from one
-/// thread at a time.
+/// The [ByteStore] on RocksDB, with RocksDB's write-ahead log turned off. Any thread may read; one
+/// thread at a time does everything else.
 ///
-/// - Nothing is written but through [#write], always without RocksDB's log.
-/// - Every flush takes all families, so the files on disk are always one prefix of the batches.
+/// - All writes go through [#write].
+/// - Every flush covers all column families, so the files on disk always hold a prefix of the
+///   batches.
 /// - The native objects live until the store, its snapshots and its cursors are closed.
 public final class RocksByteStore implements ByteStore {
 
     private static final String FILE_BYTES = "rocksdb.total-sst-files-size";
     private static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
 
-    /// Merged at a time, at most; RocksDB's own value, and one for a disk that is nearly full.
-    private static final long MERGED_BYTES = 25 * (64L << 20);
+    /// The largest input of one compaction: RocksDB's default, and a smaller value for a nearly
+    /// full disk.
+    private static final long COMPACTION_BYTES = 25 * (64L << 20);
 
-    private static final long MERGED_BYTES_SHORT = 256L << 20;
+    private static final long COMPACTION_BYTES_SHORT = 256L << 20;
 
-    /// As many flushes may wait to be merged while there is no room for it.
+    /// How many level-0 files may pile up while there is no space to compact them.
     private static final int FILES_SHORT = 1_000;
 
     private static final List<ColumnFamily> HOLD_VALUES =
@@ -47,11 +49,11 @@ public final class RocksByteStore implements ByteStore {
     private final AtomicLong snapshots = new AtomicLong();
     private final AtomicBoolean isSpaceShort = new AtomicBoolean();
 
-    /// Held by [#flushAll]: of two at a time, each would also wait for what the other has begun.
+    /// Serializes [#flushAll]. Two concurrent calls would each wait for the other's flush too.
     private final Object flushLock = new Object();
 
-    /// Why nothing may be written any more, or null. Volatile: checkpoints may come from another
-    /// thread than writes.
+    /// The failure after which all writes are refused, or null. Set by the thread that writes or
+    /// takes a checkpoint.
     private volatile @Nullable StorageFailure refusal;
 
     private RocksByteStore(RocksDatabase database, boolean isReadOnly) {
@@ -60,18 +62,18 @@ public final class RocksByteStore implements ByteStore {
         newest = new RocksReader(database, database.lifetime, database.newest, null);
     }
 
-    /// Opens the store in `directory`, or makes an empty one there.
+    /// Opens the store in `directory`, or creates an empty one.
     public static RocksByteStore open(Path directory, RocksSettings settings) {
         return open(directory, settings, () -> {});
     }
 
-    /// As above; `gone` runs once the store is closed and so is the last of its snapshots and
-    /// cursors, on whatever thread that happens: nothing of `directory` is open any more.
-    public static RocksByteStore open(Path directory, RocksSettings settings, Runnable gone) {
-        return new RocksByteStore(RocksDatabase.open(directory, settings, false, gone), false);
+    /// Opens or creates the store. `onFreed` runs when the store and all its snapshots and cursors
+    /// are closed, on the thread that closes last. No file in `directory` is open then.
+    public static RocksByteStore open(Path directory, RocksSettings settings, Runnable onFreed) {
+        return new RocksByteStore(RocksDatabase.open(directory, settings, false, onFreed), false);
     }
 
-    /// Opens what a checkpoint holds, without changing a file; takes reads and [#verify].
+    /// Opens a checkpoint for reads and [#verify], without changing any file.
     public static RocksByteStore openReadOnly(Path directory, RocksSettings settings) {
         return new RocksByteStore(RocksDatabase.open(directory, settings, true), true);
     }
@@ -142,36 +144,39 @@ public final class RocksByteStore implements ByteStore {
     }
 
     @Override
-    public void spaceIsShort(boolean isShort) {
+    public void setSpaceShort(boolean isShort) {
         if (isSpaceShort.getAndSet(isShort) != isShort) {
-            use("cannot merge at another pace", () -> mergeSoon(isShort));
+            use("cannot merge at another pace", () -> compactEagerly(isShort));
         }
     }
 
     @Override
-    public void roomToMerge(long bytes) {
-        use("cannot bound merging", () -> database.roomToMerge(bytes));
+    public void setCompactionSpace(long bytes) {
+        use("cannot bound merging", () -> database.setCompactionSpace(bytes));
     }
 
-    private void mergeSoon(boolean isSoon) throws RocksDBException {
+    private void compactEagerly(boolean isSoon) throws RocksDBException {
         for (var family : HOLD_VALUES) {
             var pace =
                     MutableColumnFamilyOptions.builder()
                             .setLevel0FileNumCompactionTrigger(
-                                    isSoon ? 1 : RocksOptions.filesBeforeMerge(family))
-                            // What finds no room to be merged must not stop the deletes that
-                            // would make some.
+                                    isSoon ? 1 : RocksOptions.filesBeforeCompaction(family))
+                            // Compactions that lack space must not block the deletes that would
+                            // free some.
                             .setLevel0SlowdownWritesTrigger(
                                     isSoon ? FILES_SHORT : RocksOptions.filesBeforeDelay(family))
                             .setLevel0StopWritesTrigger(
                                     isSoon ? FILES_SHORT : RocksOptions.filesBeforeStop(family))
-                            // What is merged takes its space twice for as long as that lasts.
-                            .setMaxCompactionBytes(isSoon ? MERGED_BYTES_SHORT : MERGED_BYTES)
+                            // The input of a compaction takes its space twice until the compaction
+                            // ends.
+                            .setMaxCompactionBytes(
+                                    isSoon ? COMPACTION_BYTES_SHORT : COMPACTION_BYTES)
                             .build();
             try {
                 database.rocks.setOptions(database.handle(family), pace);
             } catch (RocksDBException e) {
-                // They are in force, but there is no room to write them down: which nobody needs.
+                // The options are in force. RocksDB only lacked space for its options file, which
+                // is not needed.
                 if (!isIoError(e)) {
                     throw e;
                 }
@@ -255,8 +260,8 @@ public final class RocksByteStore implements ByteStore {
         try {
             flush(false);
         } catch (RocksDBException e) {
-            // RocksDB does not start one while it has stopped writes to catch up. So wait here, as
-            // the next write would.
+            // RocksDB refuses to start a flush during a write stall. So wait here, as the next
+            // write would.
             if (!isBusy(e)) {
                 throw e;
             }
@@ -269,8 +274,8 @@ public final class RocksByteStore implements ByteStore {
         return status != null && status.getCode() == Status.Code.TryAgain;
     }
 
-    /// RocksDB says that it is done while the last memtable is on its way, if another flush was
-    /// running: it flushes by itself whenever memory is used up.
+    /// Flushes until no immutable memtable is left. RocksDB's flush returns too early if an
+    /// automatic flush was already running.
     private void flushAll() throws RocksDBException {
         synchronized (flushLock) {
             do {
@@ -280,14 +285,14 @@ public final class RocksByteStore implements ByteStore {
     }
 
     private void flush(boolean waits) throws RocksDBException {
-        // One that does not wait must not wait for compactions either.
+        // A flush that does not wait must not wait for compactions either.
         try (var options = new FlushOptions().setWaitForFlush(waits).setAllowWriteStall(!waits)) {
             database.rocks.flush(options, database.handles());
         }
     }
 
     private void writeCheckpoint(Path directory) throws RocksDBException {
-        // It flushes too, and is told the same.
+        // The checkpoint's own flush could return too early in the same way.
         flushAll();
         try (var checkpoint = Checkpoint.create(database.rocks)) {
             checkpoint.createCheckpoint(directory.toString());
@@ -300,7 +305,7 @@ public final class RocksByteStore implements ByteStore {
         gauges.put("table_readers_bytes", sum("rocksdb.estimate-table-readers-mem"));
         gauges.put("pending_compaction_bytes", sum("rocksdb.estimate-pending-compaction-bytes"));
         gauges.put("background_errors", database.errors());
-        gauges.put("merges_without_room", database.mergeErrors.waits());
+        gauges.put("merges_without_room", database.compactionErrors.waits());
         gauges.put("running_compactions", one("rocksdb.num-running-compactions"));
         gauges.put("immutable_memtables", sum(IMMUTABLE_MEMTABLES));
         gauges.put("running_flushes", one("rocksdb.num-running-flushes"));
@@ -317,7 +322,7 @@ public final class RocksByteStore implements ByteStore {
         return database.rocks.getLongProperty(property);
     }
 
-    /// Does what needs a store that may be written to; after a failure it may not.
+    /// Runs a call that changes the store. After the first failure, all such calls are refused.
     private void change(String failureText, NativeCall call) {
         if (isReadOnly) {
             throw new IllegalStateException("the store was opened for reading only");

@@ -7,7 +7,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
-/// A walk over a RocksDB; one thread. It is a use of its reader's lifetime until it is closed.
+/// A cursor over RocksDB, for one thread. It counts as a user of its reader's lifetime until it is
+/// closed.
 final class RocksCursor implements ByteCursor {
 
     private final RocksReader reader;
@@ -15,40 +16,40 @@ final class RocksCursor implements ByteCursor {
     private final Range range;
     private final boolean descending;
 
-    /// The far end of the walk, where RocksDB stops by itself, also among deleted entries; null
-    /// when there is none.
+    /// The iterator's bound, which keeps RocksDB from scanning tombstones beyond the range. Null if
+    /// the range is open at that end.
     private final @Nullable Slice bound;
 
     private final @Nullable ReadOptions ownOptions;
     private final RocksIterator iterator;
-    private Place place;
+    private State state;
 
     /// The caller has entered the reader's lifetime.
     ///
-    /// @param isPassing whether what is read from disk for it will hardly be read again
+    /// @param bypassesCache whether blocks read from disk should stay out of the cache
     RocksCursor(
             RocksReader reader,
             ColumnFamily family,
             byte[] from,
             byte @Nullable [] to,
             boolean descending,
-            boolean isPassing) {
+            boolean bypassesCache) {
         this.reader = reader;
         this.family = family;
         this.range = new Range(from, to);
         this.descending = descending;
         var end = descending ? range.from : range.to;
         bound = end == null || end.length == 0 ? null : new Slice(end);
-        ownOptions = bound == null && !isPassing ? null : ownOptions(isPassing);
+        ownOptions = bound == null && !bypassesCache ? null : ownOptions(bypassesCache);
         var options = ownOptions == null ? reader.options() : ownOptions;
         var database = reader.database();
         iterator = database.rocks.newIterator(database.handle(family), options);
-        place = range.isEmpty() ? Place.END : Place.BEFORE;
+        state = range.isEmpty() ? State.END : State.BEFORE;
     }
 
     @Override
     public boolean next() {
-        switch (place) {
+        switch (state) {
             case BEFORE -> start();
             case AT -> step();
             case END -> {
@@ -57,11 +58,11 @@ final class RocksCursor implements ByteCursor {
             case CLOSED -> throw new IllegalStateException("the cursor is closed");
         }
         if (iterator.isValid()) {
-            place = Place.AT;
+            state = State.AT;
             return true;
         }
-        place = Place.END;
-        // An iterator also stops where it cannot read on.
+        state = State.END;
+        // An iterator also becomes invalid on a read error.
         try {
             iterator.status();
         } catch (RocksDBException e) {
@@ -84,10 +85,10 @@ final class RocksCursor implements ByteCursor {
 
     @Override
     public void close() {
-        if (place == Place.CLOSED) {
+        if (state == State.CLOSED) {
             return;
         }
-        place = Place.CLOSED;
+        state = State.CLOSED;
         iterator.close();
         if (ownOptions != null) {
             ownOptions.close();
@@ -120,13 +121,13 @@ final class RocksCursor implements ByteCursor {
     }
 
     private void checkAtEntry() {
-        if (place != Place.AT) {
+        if (state != State.AT) {
             throw new IllegalStateException("the cursor is not at an entry");
         }
     }
 
-    private ReadOptions ownOptions(boolean isPassing) {
-        var options = new ReadOptions().setFillCache(!isPassing);
+    private ReadOptions ownOptions(boolean bypassesCache) {
+        var options = new ReadOptions().setFillCache(!bypassesCache);
         if (bound != null && descending) {
             options.setIterateLowerBound(bound);
         } else if (bound != null) {
@@ -136,14 +137,14 @@ final class RocksCursor implements ByteCursor {
         return snapshot == null ? options : options.setSnapshot(snapshot);
     }
 
-    private enum Place {
+    private enum State {
         BEFORE,
         AT,
         END,
         CLOSED
     }
 
-    /// Where a walk begins and ends (null: at the last key). The arrays are its own.
+    /// The bounds of a scan, as private copies. A null `to` means no upper bound.
     private record Range(byte[] from, byte @Nullable [] to) {
 
         Range {

@@ -14,14 +14,14 @@ import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.WriteOptions;
 
-/// An open RocksDB with all that belongs to it. Any thread.
+/// An open RocksDB with its handles and options. Thread-safe.
 ///
-/// Whoever makes a native call does so inside a use of [#lifetime], or of something that is itself
-/// such a use.
+/// Every native call happens while the caller has entered [#lifetime], directly or through a
+/// snapshot or cursor.
 final class RocksDatabase {
 
     private final RocksOptions options;
-    private final Runnable gone;
+    private final Runnable onFreed;
 
     private final PerFamily<ColumnFamilyHandle> handles;
     private final PerFamily<Integer> ids;
@@ -34,18 +34,21 @@ final class RocksDatabase {
 
     final DiskWaits waits = new DiskWaits(DiskWaits::fetchedBytes);
     final ParallelReads parallelReads = new ParallelReads();
-    final CompactionErrors mergeErrors = new CompactionErrors();
+    final CompactionErrors compactionErrors = new CompactionErrors();
 
-    /// How large the files may become together while some are merged.
-    private volatile long mergedMax = RocksOptions.FAR;
+    /// The total file size allowed during compactions.
+    private volatile long totalSizeMax = RocksOptions.FAR;
 
     /// For every write.
     final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
 
     private RocksDatabase(
-            RocksOptions options, RocksDB rocks, List<ColumnFamilyHandle> handles, Runnable gone) {
+            RocksOptions options,
+            RocksDB rocks,
+            List<ColumnFamilyHandle> handles,
+            Runnable onFreed) {
         this.options = options;
-        this.gone = gone;
+        this.onFreed = onFreed;
         this.rocks = rocks;
         var handle = handles.iterator();
         this.handles = new PerFamily<>(_ -> handle.next());
@@ -56,9 +59,9 @@ final class RocksDatabase {
         return open(directory, settings, readOnly, () -> {});
     }
 
-    /// @param gone runs when all is freed, on the thread that frees it
+    /// @param onFreed runs after all native objects are freed, on the thread that frees them
     static RocksDatabase open(
-            Path directory, RocksSettings settings, boolean readOnly, Runnable gone) {
+            Path directory, RocksSettings settings, boolean readOnly, Runnable onFreed) {
         if (readOnly && !Files.exists(directory.resolve("CURRENT"))) {
             // RocksDB would make the directory.
             throw new StorageFailure("there is no store in " + directory);
@@ -68,17 +71,17 @@ final class RocksDatabase {
             var handles = new ArrayList<ColumnFamilyHandle>();
             var path = directory.toString();
             if (readOnly) {
-                // Else the image would get a journal file of RocksDB's.
+                // Otherwise RocksDB would write its `LOG` file into the checkpoint.
                 options.database.setLogger(options.silentLogger());
                 var rocks = RocksDB.openReadOnly(options.database, path, options.families, handles);
-                return new RocksDatabase(options, rocks, handles, gone);
+                return new RocksDatabase(options, rocks, handles, onFreed);
             }
             Files.createDirectories(directory);
             var rocks = RocksDB.open(options.database, path, options.families, handles);
-            return new RocksDatabase(options, rocks, handles, gone);
+            return new RocksDatabase(options, rocks, handles, onFreed);
         } catch (RocksDBException e) {
             options.close();
-            // RocksDB's own words when there is a family that is not in Family.
+            // RocksDB's message for a column family that ColumnFamily does not list.
             boolean isOthers =
                     String.valueOf(e.getMessage()).contains("Column families not opened");
             var whose = isOthers ? ", which another version of Mainstay wrote" : "";
@@ -89,7 +92,7 @@ final class RocksDatabase {
         }
     }
 
-    /// RocksDB's reason on the same line.
+    /// Wraps a RocksDB error, with its message on one line.
     static StorageFailure failure(String what, RocksDBException e) {
         var reason = String.valueOf(e.getMessage()).strip().replaceAll("\\s+", " ");
         return new StorageFailure(what + ": " + reason, e);
@@ -110,23 +113,23 @@ final class RocksDatabase {
         }
     }
 
-    /// RocksDB compares all its files, and those that a merge would write beside them, with one
-    /// limit. It also refuses every flush at that limit, so both sides of the comparison have
-    /// [RocksOptions#FAR] added.
-    void roomToMerge(long bytes) throws RocksDBException {
+    /// Limits the additional space of compactions. RocksDB compares the size of all files plus a
+    /// compaction's output with one limit, and also refuses flushes at that limit. Adding
+    /// [RocksOptions#FAR] to both sides of the compaction check leaves flushes unaffected.
+    void setCompactionSpace(long bytes) throws RocksDBException {
         var files = options.files;
         errors();
-        mergedMax = files.getTotalSize() + Math.min(bytes, RocksOptions.FAR);
+        totalSizeMax = files.getTotalSize() + Math.min(bytes, RocksOptions.FAR);
         files.setMaxAllowedSpaceUsage(
                 files.getTotalSize() + Math.min(bytes, RocksOptions.FAR) + RocksOptions.FAR);
     }
 
-    /// Flushes and merges that failed.
+    /// Returns the number of failed flushes and compactions.
     long errors() throws RocksDBException {
-        // No merge writes more than there is.
-        boolean isShort = 2 * options.files.getTotalSize() > mergedMax;
+        // No compaction writes more than the size of all files.
+        boolean isShort = 2 * options.files.getTotalSize() > totalSizeMax;
         long count = rocks.getAggregatedLongProperty("rocksdb.background-errors");
-        return mergeErrors.errors(count, isShort);
+        return compactionErrors.errors(count, isShort);
     }
 
     ColumnFamilyHandle handle(ColumnFamily family) {
@@ -146,7 +149,7 @@ final class RocksDatabase {
         return options.cache.getUsage();
     }
 
-    // The order matters: what refers to something is freed before it.
+    // Frees the native objects, each before the objects that it refers to.
     private void free() {
         parallelReads.close();
         newest.close();
@@ -156,6 +159,6 @@ final class RocksDatabase {
         }
         rocks.close();
         options.close();
-        gone.run();
+        onFreed.run();
     }
 }

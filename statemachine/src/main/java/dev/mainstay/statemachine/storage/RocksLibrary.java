@@ -9,10 +9,10 @@ import java.util.List;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 
-/// Loads RocksDB's native code, once per process.
+/// Loads RocksDB's native library, once per process.
 ///
-/// Must come before any other class of RocksDB: several of them call native code when they are
-/// made, without loading it first.
+/// This must happen before any RocksDB class is used, because several constructors call native code
+/// without loading it.
 final class RocksLibrary {
 
     /// A system property with the folder to use if the temporary one is mounted noexec.
@@ -36,11 +36,9 @@ final class RocksLibrary {
         }
     }
 
-    // RocksDB unpacks 17 MB into the temporary directory and deletes them at exit, which a killed
-    // process does not reach. Once loaded the file is not needed; after the first time this does
-    // nothing. Each process has a directory of its own: RocksDB itself would write into a shared
-    // one
-    // what others run from, and end them.
+    // Unpacks the library into a private directory, loads it and deletes it. RocksDB itself would
+    // delete its 17 MB only at exit, so a killed process would leave them behind. In a shared
+    // directory it would also overwrite the file that other processes have mapped, and crash them.
     private static void loadUnpacked() throws IOException {
         var parent = System.getenv("ROCKSDB_SHAREDLIB_DIR");
         var temporary = Path.of(parent == null ? System.getProperty("java.io.tmpdir") : parent);
@@ -57,7 +55,7 @@ final class RocksLibrary {
         }
     }
 
-    /// Makes a folder in the first of `parents` from which code may be run.
+    /// Creates a folder in the first of `parents` that allows executables.
     static Path executableFolder(List<Path> parents) throws IOException {
         var causes = new ArrayList<String>();
         for (var parent : parents) {

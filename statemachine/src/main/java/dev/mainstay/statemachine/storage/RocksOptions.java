@@ -25,7 +25,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileManager;
 import org.rocksdb.WriteBufferManager;
 
-/// The options of one RocksDB, and what they refer to; closed after it.
+/// The options of one RocksDB, and the native objects that they refer to. Close them after the
+/// database.
 final class RocksOptions implements AutoCloseable {
 
     private static final long KB = 1 << 10;
@@ -47,14 +48,15 @@ final class RocksOptions implements AutoCloseable {
         cache = own(new LRUCache(settings.cacheBytes(), 4, false, 0.5));
         database = own(new DBOptions());
         files = own(files());
-        var writeBuffers = own(new WriteBufferManager(apart(settings.writeBufferBytes()), cache));
+        var writeBuffers =
+                own(new WriteBufferManager(withJitter(settings.writeBufferBytes()), cache));
         setDatabase(settings, writeBuffers);
         var tables = tables(own(new BloomFilter(10, false)));
         families = new ArrayList<>();
         for (var family : ColumnFamily.values()) {
             var options = own(new ColumnFamilyOptions());
             setFamily(options, settings, tables);
-            options.setLevel0FileNumCompactionTrigger(filesBeforeMerge(family))
+            options.setLevel0FileNumCompactionTrigger(filesBeforeCompaction(family))
                     .setLevel0SlowdownWritesTrigger(filesBeforeDelay(family))
                     .setLevel0StopWritesTrigger(filesBeforeStop(family));
             if (family == ColumnFamily.ENDED) {
@@ -64,22 +66,22 @@ final class RocksOptions implements AutoCloseable {
                         .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION);
             }
             if (family == ColumnFamily.ENDED_KEY) {
-                // Small rows at places all over the family. Merged into one last level, all of it
-                // would be written again every few flushes, more each time.
+                // These small rows are spread over the whole key range. Leveled compaction would
+                // rewrite the whole growing column family every few flushes.
                 options.setCompactionStyle(CompactionStyle.UNIVERSAL);
             }
             if (isReadByKey(family)) {
-                // A filter over the memtable: a key that it does not hold, the common case when a
-                // new key is written, costs no search.
+                // A bloom filter on the memtable saves the search for an absent key, the common
+                // case when a new key is written.
                 options.setMemtablePrefixBloomSizeRatio(0.02).setMemtableWholeKeyFiltering(true);
             }
             families.add(new ColumnFamilyDescriptor(nameOf(family), options));
         }
     }
 
-    /// The members of a group write the same at the same time. If they all flushed at once, nobody
-    /// would answer clients meanwhile.
-    private static long apart(long bytes) {
+    /// Lowers the flush threshold by a random amount. Members write the same data at the same time,
+    /// and if all flushed at once, none would serve clients.
+    private static long withJitter(long bytes) {
         return bytes - ThreadLocalRandom.current().nextLong(bytes / 4);
     }
 
@@ -94,7 +96,7 @@ final class RocksOptions implements AutoCloseable {
         }
     }
 
-    /// A journal that keeps nothing; call it before opening.
+    /// Returns a logger that discards everything. Call this before opening the database.
     Logger silentLogger() {
         return own(
                 new Logger(InfoLogLevel.HEADER_LEVEL) {
@@ -103,7 +105,8 @@ final class RocksOptions implements AutoCloseable {
                 });
     }
 
-    /// Bounds what merges take, see [RocksDatabase#roomToMerge].
+    /// Creates the file manager that limits the space of compactions; see
+    /// [RocksDatabase#setCompactionSpace].
     private static SstFileManager files() {
         try {
             var files = new SstFileManager(Env.getDefault());
@@ -117,7 +120,8 @@ final class RocksOptions implements AutoCloseable {
     private void setDatabase(RocksSettings settings, WriteBufferManager writeBuffers) {
         database.setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
-                // Without a log of its own, only this keeps the families of one batch together.
+                // Without a write-ahead log, only atomic flushes keep a batch whole across column
+                // families.
                 .setAtomicFlush(true)
                 .setSstFileManager(files)
                 .setWriteBufferManager(writeBuffers)
@@ -133,16 +137,15 @@ final class RocksOptions implements AutoCloseable {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(4 * MB)
                 .setKeepLogFileNum(5);
-        // There is one writer, so what lets several write at a time only costs.
+        // There is one writer, so support for concurrent writers is pure overhead.
         database.setAllowConcurrentMemtableWrite(false)
                 .setEnableWriteThreadAdaptiveYield(false)
                 .setEnablePipelinedWrite(false)
                 .setTwoWriteQueues(false);
     }
 
-    // Not tuned by RocksDB: after a minute without writes it would let a twentieth through, and
-    // take
-    // ten seconds for each 5 % more.
+    // Creates a limiter with a fixed rate. Auto-tuning would drop to a twentieth after an idle
+    // minute, and recover by only 5 % every ten seconds.
     private RateLimiter rateLimiter(RocksSettings settings) {
         return own(
                 new RateLimiter(
@@ -157,9 +160,8 @@ final class RocksOptions implements AutoCloseable {
                 .setBlockCache(cache)
                 .setBlockSize(16 * KB)
                 .setFilterPolicy(filter)
-                // Filter and index of a file are cut into blocks of their own. In one piece, those
-                // of a file with millions of short rows are larger than the cache, and each read
-                // would fetch them again.
+                // Partition each file's filter and index. For millions of short rows they would
+                // otherwise exceed the cache, and every read would load them again.
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setMetadataBlockSize(4 * KB)
@@ -171,21 +173,21 @@ final class RocksOptions implements AutoCloseable {
     private static void setFamily(
             ColumnFamilyOptions options, RocksSettings settings, BlockBasedTableConfig tables) {
         options.setTableFormatConfig(tables)
-                // The write buffer manager's bound starts flushes; these bound what may pile up
-                // while a flush is slower than the writes: half as much again, then writes wait.
+                // The write buffer manager starts flushes. These two options limit the backlog when
+                // flushes are slower than writes: at 1.5 times the buffer size, writes stall.
                 .setWriteBufferSize(settings.writeBufferBytes() / 2)
                 .setMaxWriteBufferNumber(3)
                 // Nine families that hold little must not reserve eight megabytes.
                 .setArenaBlockSize(256 * KB)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                // Another one: else files of rows in order are moved to the last level as they are,
-                // and each flush leaves some for good.
+                // With the same compression, RocksDB would move files of sequential rows to the
+                // last level unmerged, and their number would grow with each flush.
                 .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
                 .setLevelCompactionDynamicLevelBytes(true);
     }
 
-    /// How many flushes gather before they are merged with what is there.
-    static int filesBeforeMerge(ColumnFamily family) {
+    /// Returns the number of level-0 files that triggers a compaction.
+    static int filesBeforeCompaction(ColumnFamily family) {
         return switch (family) {
             case ENDED -> 16;
             case ENDED_KEY -> 8;
@@ -193,12 +195,12 @@ final class RocksOptions implements AutoCloseable {
         };
     }
 
-    /// How many flushes may wait to be merged until writes go slower.
+    /// Returns the number of level-0 files at which writes slow down.
     static int filesBeforeDelay(ColumnFamily family) {
         return family == ColumnFamily.ENDED ? 32 : 20;
     }
 
-    /// How many flushes may wait to be merged until writes wait too.
+    /// Returns the number of level-0 files at which writes stop.
     static int filesBeforeStop(ColumnFamily family) {
         return family == ColumnFamily.ENDED ? 48 : 36;
     }
@@ -210,8 +212,8 @@ final class RocksOptions implements AutoCloseable {
         };
     }
 
-    // RocksDB always has a family of its own, which becomes ours with the most records: its
-    // records in a batch are a byte shorter.
+    // Maps `CURRENT`, which has the most records, to RocksDB's default column family, whose records
+    // in a batch are a byte shorter.
     private static byte[] nameOf(ColumnFamily family) {
         return family == ColumnFamily.CURRENT
                 ? RocksDB.DEFAULT_COLUMN_FAMILY

@@ -11,11 +11,11 @@ import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 
-/// Reads of one state, newest or fixed. Any thread.
+/// Reads RocksDB's newest state or a snapshot. Thread-safe.
 ///
-/// @param lifetime of the owner of this state: the database or a snapshot
-/// @param options name the state
-/// @param snapshot the state, null for the newest
+/// @param lifetime the lifetime of the database or of the snapshot
+/// @param options the read options, which select the snapshot
+/// @param snapshot null for the newest state
 record RocksReader(
         RocksDatabase database,
         NativeLifetime lifetime,
@@ -23,10 +23,11 @@ record RocksReader(
         @Nullable Snapshot snapshot)
         implements ByteReader {
 
-    /// A range that is counted again and again, as by Kubernetes, stays in the cache up to here.
+    /// Ranges up to this size stay in the cache when they are counted, as Kubernetes does
+    /// repeatedly.
     private static final long CACHED_BYTES_MAX = 4 << 20;
 
-    /// No entry of the log may replace or delete more.
+    /// No log entry may overwrite or delete more than this.
     private static final long AHEAD_BYTES_MAX = 64 << 20;
 
     @Override
@@ -48,8 +49,7 @@ record RocksReader(
         return database.waits.areFrequent();
     }
 
-    /// RocksDB's other way to read from memory only, an option of `get`, throws for each key that
-    /// it does not find there.
+    /// Uses `keyMayExist`, because a cache-only `get` throws for each key that is not cached.
     @Override
     public @Nullable Peeked peek(ColumnFamily family, byte[] key) {
         lifetime.enter();
@@ -59,7 +59,7 @@ record RocksReader(
                 return new Peeked(null);
             }
             var value = found.getValue();
-            // It gives an empty one too where it only knows that there is one.
+            // RocksDB also returns an empty value when it has not loaded the value.
             return value == null || value.length == 0 ? null : new Peeked(value);
         } finally {
             lifetime.leave();
@@ -131,7 +131,7 @@ record RocksReader(
         return new RocksCursor(this, family, from, to, false, true);
     }
 
-    /// Walks a large span without pushing everything else out of the cache.
+    /// Opens a cursor that bypasses the cache if the span is large.
     private RocksCursor openOnce(ColumnFamily family, Span span) {
         var to = span.to();
         boolean isLarge = to == null || database.sizeOf(family, span.from(), to) > CACHED_BYTES_MAX;

@@ -1,13 +1,14 @@
 package dev.mainstay.statemachine.storage;
 
-/// What may differ between nodes without changing what a store holds.
+/// RocksDB's tuning, which may differ between nodes without changing the data.
 ///
 /// @param cacheBytes the block cache, which the write buffers are charged to
-/// @param writeBufferBytes all write buffers together; reaching it starts a flush of all families
+/// @param writeBufferBytes all write buffers together; reaching it starts a flush of all column
+///   families
 /// @param writeRateMax bytes per second that flushes and compactions write at most, so that the
 ///   log's fsync is not starved
 /// @param openFilesMax files that are kept open
-/// @param backgroundJobsMax flushes and compactions at one time
+/// @param backgroundJobsMax concurrent flushes and compactions
 public record RocksSettings(
         long cacheBytes,
         long writeBufferBytes,

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 
-/// A fixed state of a RocksDB, which it keeps open. Any thread.
+/// A RocksDB snapshot, which keeps the database open. Thread-safe.
 final class RocksSnapshot implements ByteSnapshot {
 
     private final NativeLifetime lifetime;

@@ -2,8 +2,8 @@ package dev.mainstay.statemachine.storage;
 
 import java.io.Serial;
 
-/// The disk failed or lied. Whoever meets it stops the group on this node: nothing is retried after
-/// a failed write.
+/// Thrown when the disk fails or returns corrupt data. The node must stop, because a failed write
+/// is never retried.
 public final class StorageFailure extends RuntimeException {
 
     @Serial private static final long serialVersionUID = 1;

@@ -1,7 +1,13 @@
-/// An ordered, atomic byte store: RocksDB, and one in memory for tests. The only code that imports
-/// `org.rocksdb`.
+/// An ordered byte store with atomic batches. This is the only code that imports `org.rocksdb`.
+/// Start at [ByteStore]. Any thread may read; one thread at a time writes, flushes and takes
+/// checkpoints.
 ///
-/// Threads: reads from any thread; writes, flushes and checkpoints from one thread at a time.
+/// - The interface: [ByteStore], [ByteReader], [ByteBatch], [ByteCursor], [ByteSnapshot],
+///   [ColumnFamily], [StorageFailure].
+/// - RocksDB: [RocksByteStore] and the other `Rocks…` classes, [NativeLifetime], [PerFamily],
+///   [CompactionErrors].
+/// - Read-ahead: [DiskWaits], [ParallelReads].
+/// - In memory, for tests: [MemoryByteStore], [MemoryState], [MemoryImage], [SortedBytes].
 @NullMarked
 package dev.mainstay.statemachine.storage;
 

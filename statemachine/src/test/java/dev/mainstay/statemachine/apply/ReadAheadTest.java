@@ -31,7 +31,7 @@ class ReadAheadTest {
     private final MemoryByteStore store = new MemoryByteStore();
     private final Set<String> ahead = new TreeSet<>();
     private Transition transition = new Transition(new SlowDisk(store, ahead));
-    private StateMetadata marks = StateMetadata.EMPTY;
+    private StateMetadata metadata = StateMetadata.EMPTY;
     private long ids;
 
     /// Has only keys with an `m` in memory, and knows what it was asked for.
@@ -72,12 +72,12 @@ class ReadAheadTest {
     private void apply(Command... entry) {
         var commands =
                 Stream.of(entry).map(one -> ByteBuffer.wrap(CommandCodec.encode(one))).toList();
-        var header = new Transition.Header(marks.position().index() + 1, 1, 1);
+        var header = new Transition.Header(metadata.position().index() + 1, 1, 1);
         var batch = store.newBatch();
-        var applied = transition.apply(marks, header, commands, _ -> false, batch);
+        var applied = transition.apply(metadata, header, commands, _ -> false, batch);
         store.write(batch);
         transition.settle(applied);
-        marks = applied.marks();
+        metadata = applied.metadata();
     }
 
     private TxnId id() {

@@ -34,7 +34,7 @@ class RecentChangesTest {
         try (var batch = store.newBatch()) {
             var writer = new ChangeRows.Writer(0, batch);
             for (int revision = 1; revision <= REVISIONS; revision++) {
-                var touched = List.of(new ChangeRows.Touched(key(), true, 0));
+                var touched = List.of(new ChangeRows.KeyChange(key(), true, 0));
                 writer.add(revision, revision, new ChangeRows.Id(0, revision), touched);
             }
             writer.finish();

@@ -2,8 +2,8 @@ package dev.mainstay.statemachine.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.statemachine.mvcc.ChangeRows.Changed;
-import dev.mainstay.statemachine.mvcc.ChangeRows.Touched;
+import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
+import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,11 +28,11 @@ class ChangeRowsTest {
 
     @Test
     void aHugeRevision_liesInSeveralRows_andIsReadAsOne() {
-        var small = List.of(new Touched(Key.copyOf((byte) 1), true, 0));
-        var huge = new ArrayList<Touched>();
+        var small = List.of(new KeyChange(Key.copyOf((byte) 1), true, 0));
+        var huge = new ArrayList<KeyChange>();
         for (int i = 0; i < 5_000; i++) {
             huge.add(
-                    new Touched(
+                    new KeyChange(
                             Key.wrap(new ByteSink(1000).int32(i).raw(new byte[996]).toByteArray()),
                             i % 2 == 0,
                             i));
@@ -47,7 +47,7 @@ class ChangeRowsTest {
         bytes.write(batch);
 
         assertThat(revisions(1)).containsExactly(2L, 3L, 4L);
-        assertThat(walk(3).getFirst()).isEqualTo(new Changed(3, 20, 9, ID, huge));
+        assertThat(walk(3).getFirst()).isEqualTo(new ChangeSet(3, 20, 9, ID, huge));
         assertThat(revisions(4)).containsExactly(4L);
         assertThat(deleteBelow(3, 100)).isEqualTo(3);
         assertThat(walk(3).getFirst().touched()).isEqualTo(huge);
@@ -80,7 +80,7 @@ class ChangeRowsTest {
                     revision,
                     revision,
                     ID,
-                    List.of(new Touched(Key.copyOf((byte) revision), true, 0)));
+                    List.of(new KeyChange(Key.copyOf((byte) revision), true, 0)));
         }
         writer.finish();
         bytes.write(batch);
@@ -93,8 +93,8 @@ class ChangeRowsTest {
         return done;
     }
 
-    private List<Changed> walk(long from) {
-        var found = new ArrayList<Changed>();
+    private List<ChangeSet> walk(long from) {
+        var found = new ArrayList<ChangeSet>();
         try (var walk = ChangeRows.walk(bytes, from)) {
             for (var next = walk.next(); next != null; next = walk.next()) {
                 found.add(next);
@@ -104,6 +104,6 @@ class ChangeRowsTest {
     }
 
     private List<Long> revisions(long from) {
-        return walk(from).stream().map(Changed::revision).toList();
+        return walk(from).stream().map(ChangeSet::revision).toList();
     }
 }

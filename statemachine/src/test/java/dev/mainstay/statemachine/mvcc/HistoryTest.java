@@ -2,7 +2,7 @@ package dev.mainstay.statemachine.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.statemachine.mvcc.ChangeRows.Touched;
+import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ class HistoryTest {
             var batch = store.newBatch();
             var writer = new ChangeRows.Writer(first, batch);
             for (int revision = first; revision < first + 3; revision++) {
-                var touched = new Touched(Key.copyOf((byte) revision), true, 0);
+                var touched = new KeyChange(Key.copyOf((byte) revision), true, 0);
                 writer.add(
                         revision, revision * 10L, new ChangeRows.Id(0, revision), List.of(touched));
             }
@@ -29,17 +29,17 @@ class HistoryTest {
 
     private static History history(MemoryByteStore store, long newest, long floor) {
         var position = new Position(1, 1, newest, newest * 10 + 5, 1);
-        var marks = StateMetadata.EMPTY.withPosition(position);
+        var metadata = StateMetadata.EMPTY.withPosition(position);
         var floors = new StateMetadata.Floors(floor, floor, floor);
         return new History(
                 new StateReader(store),
                 new StateMetadata(
-                        marks.position(),
+                        metadata.position(),
                         floors,
-                        marks.sums(),
-                        marks.cursors(),
-                        marks.incarnation(),
-                        marks.recentBound()));
+                        metadata.sums(),
+                        metadata.cursors(),
+                        metadata.incarnation(),
+                        metadata.recentBound()));
     }
 
     private static List<Long> revisions(History history, long after) {

@@ -353,7 +353,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
     void whileSpaceIsShort_whatIsDeletedGivesItBack_afterAFlush() {
         fillWithNoise(store, 2_000);
         store.flush();
-        store.spaceIsShort(true);
+        store.setSpaceShort(true);
         try (var batch = store.newBatch()) {
             for (int i = 0; i < 2_000; i++) {
                 batch.delete(ColumnFamily.CURRENT, bytes("key" + i));
@@ -371,8 +371,8 @@ final class RocksByteStoreTest extends ByteStoreContract {
     /// that it would fail, and the store with it.
     @Test
     void whatFindsNoRoom_isMergedOnceThereIsSome() {
-        store.roomToMerge(1_000_000);
-        store.spaceIsShort(true);
+        store.setCompactionSpace(1_000_000);
+        store.setSpaceShort(true);
         fillWithNoise(store, 2_000);
         store.flush();
         fillWithNoise(store, 2_000);
@@ -383,7 +383,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
         put(store, ColumnFamily.CURRENT, "more", "written");
         store.flush();
 
-        store.roomToMerge(10_000_000);
+        store.setCompactionSpace(10_000_000);
         Await.until(() -> gauge("bytes_on_disk") < 3_000_000);
         assertThat(gauge("background_errors")).isZero();
     }

@@ -20,7 +20,7 @@ final class Health {
     private static final Duration PROOF = Duration.ofMillis(400);
 
     private final Gateway gateway;
-    private final MemberStatus standing;
+    private final MemberStatus status;
     private final boolean isDiverged;
     private final boolean isStarting;
 
@@ -30,7 +30,7 @@ final class Health {
     /// @param gateway its status is read once, so that a response describes one moment
     Health(Gateway gateway) {
         this.gateway = gateway;
-        this.standing = gateway.standing();
+        this.status = gateway.status();
         this.isDiverged = gateway.isDiverged();
         this.isStarting = gateway.isStarting();
     }
@@ -52,7 +52,7 @@ final class Health {
             case SYNCHRONOUS -> isSynchronous(query);
             case READ_ONLY_SYNC -> isPrimary() || isSynchronous(query);
             case HEALTH -> isRunning();
-            case LIVENESS -> standing.role() != Role.STOPPED;
+            case LIVENESS -> status.role() != Role.STOPPED;
             case READINESS -> isReady(query);
         };
     }
@@ -73,7 +73,7 @@ final class Health {
     }
 
     private boolean claimsToLead() {
-        return standing.isLeader() && standing.isReady();
+        return status.isLeader() && status.isReady();
     }
 
     private boolean provesToLead() {
@@ -83,10 +83,10 @@ final class Health {
             var readiness = answer.get(2 * PROOF.toMillis(), TimeUnit.MILLISECONDS);
             // A timeout while applying is a proof too. But the read index may have come from
             // another leader, so check the term.
-            var now = gateway.standing();
+            var now = gateway.status();
             return !(readiness instanceof Readiness.NoLeader)
                     && now.isLeader()
-                    && now.term() == standing.term();
+                    && now.term() == status.term();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -96,11 +96,11 @@ final class Health {
     }
 
     private boolean isRunning() {
-        return !isDiverged && standing.role() != Role.STOPPED && standing.role() != Role.JOINING;
+        return !isDiverged && status.role() != Role.STOPPED && status.role() != Role.JOINING;
     }
 
     private boolean isStandby() {
-        return isRunning() && !isStarting && !standing.isLeader();
+        return isRunning() && !isStarting && !status.isLeader();
     }
 
     private boolean isReplica(HealthQuery query) {
@@ -114,8 +114,8 @@ final class Health {
     private boolean isQuorum(HealthQuery query) {
         var membership = gateway.membership();
         return isReplica(query)
-                && membership.find(standing.self()).isPresent()
-                && !membership.isReplica(standing.self());
+                && membership.find(status.self()).isPresent()
+                && !membership.isReplica(status.self());
     }
 
     private boolean isSynchronous(HealthQuery query) {
@@ -128,22 +128,22 @@ final class Health {
     boolean isReady(HealthQuery query) {
         return isPrimary()
                 || (isStandby()
-                        && standing.leader() != null
+                        && status.leader() != null
                         && isWithin(OptionalLong.of(query.lag().orElse(1 << 20))));
     }
 
     /// Returns whether the lag is within a bound. Without a leader the lag is unknown, and exceeds
     /// any bound.
     private boolean isWithin(OptionalLong lagMax) {
-        return lagMax.isEmpty() || (standing.leader() != null && lagBytes() <= lagMax.getAsLong());
+        return lagMax.isEmpty() || (status.leader() != null && lagBytes() <= lagMax.getAsLong());
     }
 
     String replicationState() {
-        return standing.leader() == null ? "starting" : "streaming";
+        return status.leader() == null ? "starting" : "streaming";
     }
 
     long lagEntries() {
-        return Math.max(0, standing.committed().value() - standing.applied().value());
+        return Math.max(0, status.committed().value() - status.applied().value());
     }
 
     long lagBytes() {
@@ -156,15 +156,15 @@ final class Health {
         return entries * Math.max(1, position.lsn() / Math.max(1, position.index() + 1));
     }
 
-    MemberStatus standing() {
-        return standing;
+    MemberStatus status() {
+        return status;
     }
 
     /// Returns Patroni's name for the state of the database.
     String state() {
-        return switch (standing.role()) {
+        return switch (status.role()) {
             case LEADER, FOLLOWER, CANDIDATE -> {
-                var otherwise = isStarting && !standing.isLeader() ? "starting" : "running";
+                var otherwise = isStarting && !status.isLeader() ? "starting" : "running";
                 yield isDiverged ? "creating replica" : otherwise;
             }
             case JOINING -> "creating replica";

@@ -51,17 +51,17 @@ final class StatusPages {
 
     /// Returns this node's status, the body of `/patroni` and of the health checks.
     String node(Health health) {
-        var standing = health.standing();
+        var status = health.status();
         var page = new LinkedHashMap<String, Object>();
         page.put("state", health.state());
         page.put("postmaster_start_time", TIME.format(started));
         page.put("role", role(health));
         page.put("xlog", xlog(health));
-        page.put("timeline", standing.term());
-        if (!standing.isLeader()) {
+        page.put("timeline", status.term());
+        if (!status.isLeader()) {
             page.put("replication_state", health.replicationState());
         }
-        if (standing.leader() == null) {
+        if (status.leader() == null) {
             page.put("cluster_unlocked", true);
         }
         page.put("database_system_identifier", Long.toUnsignedString(gateway.clusterId()));
@@ -87,17 +87,17 @@ final class StatusPages {
     }
 
     private Map<String, Object> own(Health health) {
-        var standing = health.standing();
+        var status = health.status();
         var own = new LinkedHashMap<String, Object>();
-        own.put("member", standing.self().toString());
+        own.put("member", status.self().toString());
         boolean isReplica =
-                standing.role() == Role.FOLLOWER && gateway.membership().isReplica(standing.self());
-        own.put("role", isReplica ? "replica" : RoleNames.of(standing.role()));
-        own.put("leader", standing.leader() == null ? "" : standing.leader().name());
+                status.role() == Role.FOLLOWER && gateway.membership().isReplica(status.self());
+        own.put("role", isReplica ? "replica" : RoleNames.of(status.role()));
+        own.put("leader", status.leader() == null ? "" : status.leader().name());
         own.put("ready", health.isReady(HealthQuery.NONE));
-        own.put("term", standing.term());
-        own.put("committed", standing.committed().value());
-        own.put("applied", standing.applied().value());
+        own.put("term", status.term());
+        own.put("committed", status.committed().value());
+        own.put("applied", status.applied().value());
         own.put("lag", health.lagEntries());
         own.put("revision", gateway.store().position().revision());
         own.put("staleness_ms", gateway.stalenessMillis());

@@ -9,26 +9,26 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 
-/// Collects a request's body, up to a limit for one and to a limit for all connections. Tells the
-/// handler after it when a request begins, so that its end can be waited for.
+/// Aggregates a request's body, within one limit per request and one for all connections. It
+/// notifies the next handler when a request begins, so that the handler can time it out.
 final class BoundedBodies extends HttpObjectAggregator {
 
     /// A user event: a request has begun.
     record Begun() {}
 
-    /// Comes instead of a request that there is no room for, as the last one of its connection.
+    /// Replaces a request for which there is no room. It is the last message of its connection.
     record Refused(HttpResponseStatus why) {}
 
-    /// What whoever takes a whole request gives back with it.
+    /// The limit for all bodies. The handler that consumes a request releases its bytes.
     private final ByteLimit limit;
 
-    /// Taken from the limit for the request that is coming.
+    /// The bytes charged to the limit for the request being received.
     private long taken;
 
     private boolean isRefusing;
 
-    /// @param bytesMax of one body
-    /// @param limit of all bodies together
+    /// @param bytesMax the limit for one body
+    /// @param limit the limit for all bodies together
     BoundedBodies(int bytesMax, ByteLimit limit) {
         super(bytesMax);
         this.limit = limit;
@@ -43,7 +43,7 @@ final class BoundedBodies extends HttpObjectAggregator {
         if (message instanceof HttpContent content && !takes(content)) {
             ReferenceCountUtil.release(message);
             refuse(context, HttpResponseStatus.SERVICE_UNAVAILABLE);
-            // With what has come so far.
+            // Removing this handler frees the partial body.
             context.pipeline().remove(this);
             return;
         }
@@ -58,12 +58,12 @@ final class BoundedBodies extends HttpObjectAggregator {
 
     private boolean takes(HttpContent content) {
         int bytes = content.content().readableBytes();
-        boolean fits = limit.take(bytes);
+        boolean fits = limit.tryReserve(bytes);
         taken += fits ? bytes : 0;
         return fits;
     }
 
-    /// In its turn: answers to earlier requests of this connection may still be under way.
+    /// Queues a refusal, since responses to the connection's earlier requests may still be pending.
     private void refuse(ChannelHandlerContext context, HttpResponseStatus why) {
         isRefusing = true;
         giveBack();
@@ -71,7 +71,7 @@ final class BoundedBodies extends HttpObjectAggregator {
     }
 
     private void giveBack() {
-        limit.giveBack(taken);
+        limit.release(taken);
         taken = 0;
     }
 

@@ -2,8 +2,8 @@ package dev.mainstay.server.kv.json;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Bounds the bytes that HTTP clients together make this node hold: requests that have not come to
-/// their end, or large answers that were not read yet. Any thread.
+/// Limits the bytes that all HTTP clients together make this node hold, in request bodies or in
+/// large unread responses. Thread-safe.
 final class ByteLimit {
 
     private final long max;
@@ -13,16 +13,16 @@ final class ByteLimit {
         this.max = max;
     }
 
-    /// False if there is no room for so much more.
-    boolean take(long count) {
+    /// Reserves `count` bytes, or returns false if they do not fit.
+    boolean tryReserve(long count) {
         boolean fits = bytes.addAndGet(count) <= max;
         if (!fits) {
-            giveBack(count);
+            release(count);
         }
         return fits;
     }
 
-    void giveBack(long count) {
+    void release(long count) {
         bytes.addAndGet(-count);
     }
 

@@ -16,11 +16,11 @@ import java.util.List;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// The connection that a call came by. The JSON gateway calls the services in process, and passes
+/// The connection that a call arrived on. The JSON gateway calls the services in process and passes
 /// its client's origin in headers; the same headers from the network are ignored.
 ///
-/// @param address null for a call of this process itself
-/// @param certificates the chain that the client has shown; empty if none
+/// @param address null for a call from this process itself
+/// @param certificates the chain that the client presented; empty if none
 public record CallOrigin(
         @Nullable InetAddress address, boolean isEncrypted, List<X509Certificate> certificates) {
 
@@ -82,12 +82,12 @@ public record CallOrigin(
         }
     }
 
-    /// The certificates as [Tls] takes them; null if there are none.
+    /// Returns the certificates as an array for [Tls], or null if there are none.
     public X509Certificate @Nullable [] shown() {
         return certificates.isEmpty() ? null : certificates.toArray(X509Certificate[]::new);
     }
 
-    /// The address as the journal shows it.
+    /// Returns the address as the server log shows it.
     public String host() {
         return address == null ? "-" : address.getHostAddress();
     }

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One HTTP/1.1 connection: answers its requests one after the other, in their order, however many
-/// the client sends ahead. Runs on the connection's event loop.
+/// Serves one HTTP/1.1 connection. It responds to requests one at a time and in order, however many
+/// the client pipelines. Runs on the connection's event loop.
 final class HttpConnection extends ChannelDuplexHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
@@ -29,13 +29,13 @@ final class HttpConnection extends ChannelDuplexHandler {
 
     private final JsonGateway gateway;
 
-    /// Requests, or what came in the place of one.
+    /// The queued requests and refusals.
     private final ArrayDeque<Object> waiting = new ArrayDeque<>();
 
     private @Nullable HttpReply current;
     private @Nullable Future<?> limit;
 
-    /// A request has begun, and has not come to its end.
+    /// Whether a request is partly received.
     private boolean isComing;
 
     private boolean isClosing;
@@ -62,7 +62,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (!(message instanceof FullHttpRequest || message instanceof BoundedBodies.Refused)) {
-            // The rest of what was refused.
+            // This is the rest of a refused request.
             ReferenceCountUtil.release(message);
             return;
         }
@@ -75,7 +75,7 @@ final class HttpConnection extends ChannelDuplexHandler {
         waiting.add(message);
         answerNext(context);
         if (!waiting.isEmpty()) {
-            // Bodies lie in memory that all connections share.
+            // Stop reading, because queued bodies take memory that all connections share.
             context.channel().config().setAutoRead(false);
         }
     }
@@ -104,7 +104,7 @@ final class HttpConnection extends ChannelDuplexHandler {
             gateway.answer(request, reply);
             return;
         }
-        // What follows on this connection cannot be told apart any more.
+        // The start of the next request can no longer be found, so the connection must close.
         var reply = new HttpReply(context, false, false, this::refused);
         current = reply;
         reply.text(
@@ -115,7 +115,7 @@ final class HttpConnection extends ChannelDuplexHandler {
 
     private void release(Object message) {
         if (message instanceof FullHttpRequest request) {
-            gateway.bodies().giveBack(request.content().readableBytes());
+            gateway.bodies().release(request.content().readableBytes());
         }
         ReferenceCountUtil.release(message);
     }
@@ -129,15 +129,15 @@ final class HttpConnection extends ChannelDuplexHandler {
             return;
         }
         limit(context, IDLE_SECONDS_MAX);
-        // Not from within an answer: a client that sends ahead must not make the stack grow.
+        // Continue in a new task, so that pipelined requests do not grow the stack.
         if (!waiting.isEmpty()) {
             context.executor().execute(() -> answerNext(context));
         }
     }
 
-    /// The client may still be sending. If the connection were closed now, the system would reset
-    /// it, and the client would hear that instead of the answer: so what comes is thrown away until
-    /// the client ends.
+    /// Closes the connection gently after a refusal. The client may still be sending, and an
+    /// immediate close would reach it as a reset instead of the response. So input is discarded
+    /// until the client closes or a timeout passes.
     private void refused(ChannelHandlerContext context) {
         current = null;
         if (isClosing || !(context.channel() instanceof DuplexChannel channel)) {
@@ -152,7 +152,7 @@ final class HttpConnection extends ChannelDuplexHandler {
         limit(context, LINGER_SECONDS_MAX);
     }
 
-    /// While nothing is being answered, the client has so long for its next step.
+    /// Restarts the timeout for the client's next step.
     private void limit(ChannelHandlerContext context, long seconds) {
         if (limit != null) {
             limit.cancel(false);
@@ -162,9 +162,10 @@ final class HttpConnection extends ChannelDuplexHandler {
                         .schedule(() -> timeIsOver(context, null), seconds, TimeUnit.SECONDS);
     }
 
-    /// An answer may take for ever, as a watch does; but not while it makes others wait in memory.
+    /// Closes the connection on a timeout, unless a response is still being produced. A watch may
+    /// last for ever, but not while later requests wait in memory.
     ///
-    /// @param unread an answer that was given before this time began
+    /// @param unread a response that was already complete at the previous timeout
     private void timeIsOver(ChannelHandlerContext context, @Nullable HttpReply unread) {
         var reply = current;
         boolean isAhead = isComing || !waiting.isEmpty();
@@ -172,7 +173,7 @@ final class HttpConnection extends ChannelDuplexHandler {
             var _ = context.close();
             return;
         }
-        var given = reply.isGiven() ? reply : null;
+        var given = reply.isComplete() ? reply : null;
         limit =
                 context.executor()
                         .schedule(
@@ -181,8 +182,8 @@ final class HttpConnection extends ChannelDuplexHandler {
                                 TimeUnit.SECONDS);
     }
 
-    /// What is no part of HTTP is gRPC's command that the server stops. Streams end then; a call is
-    /// answered first.
+    /// Treats any non-HTTP message as gRPC's shutdown command. A stream ends at once; a unary call
+    /// gets its response first.
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         if (message instanceof HttpObject) {

@@ -19,8 +19,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/// The answer to one HTTP request: whole, or in lines as they come. Only on the connection's event
-/// loop ([#loop]).
+/// The response to one HTTP request, either whole or streamed in lines. Use it only on the
+/// connection's event loop ([#loop]).
 final class HttpReply {
 
     private static final String JSON = "application/json";
@@ -34,7 +34,8 @@ final class HttpReply {
     private boolean isStream;
     private boolean isDone;
 
-    /// @param isChunkable the client knows HTTP/1.1; else the end of the connection ends an answer
+    /// @param isChunkable whether the client speaks HTTP/1.1; otherwise closing the connection ends
+    ///   the response
     HttpReply(
             ChannelHandlerContext context,
             boolean isKeepAlive,
@@ -70,12 +71,13 @@ final class HttpReply {
         return isStream;
     }
 
-    /// All of it was handed over, though the client may not have it yet.
-    boolean isGiven() {
+    /// Returns whether the whole response was passed to the connection. The client may not have
+    /// read it yet.
+    boolean isComplete() {
         return isDone;
     }
 
-    /// `cancel` runs if the client goes away before it has its answer.
+    /// Runs `cancel` if the client disconnects before the response is complete.
     void onHangUp(Runnable cancel) {
         onHangUp = cancel;
     }
@@ -95,7 +97,7 @@ final class HttpReply {
         whole(status, TEXT, body);
     }
 
-    /// As Go's HTTP server words it.
+    /// Responds with the text that Go's HTTP server uses for this status.
     void text(HttpResponseStatus status) {
         whole(
                 status,
@@ -119,7 +121,7 @@ final class HttpReply {
         finish(response);
     }
 
-    /// Makes the answer a stream of lines.
+    /// Starts a response that is a stream of lines.
     void stream() {
         if (!isStream) {
             isStream = !isDone;
@@ -127,7 +129,7 @@ final class HttpReply {
         }
     }
 
-    /// Begins an answer that comes in parts.
+    /// Starts a chunked response.
     void begin() {
         if (isDone) {
             return;
@@ -139,7 +141,7 @@ final class HttpReply {
         var _ = context.write(response);
     }
 
-    /// One line of a stream; `written` runs when there is room for the next.
+    /// Writes one line of a stream. `written` runs when there is room for the next.
     void line(String text, Runnable written) {
         part(
                 Unpooled.wrappedBuffer((text + "\n").getBytes(StandardCharsets.UTF_8)),
@@ -150,7 +152,8 @@ final class HttpReply {
                 });
     }
 
-    /// `over` hears, once, whether it was written and there is room for the next.
+    /// Writes one chunk. `over` is called once: with true when there is room for the next, with
+    /// false on failure.
     void part(ByteBuf bytes, Consumer<Boolean> over) {
         if (isDone) {
             over.accept(false);
@@ -160,14 +163,15 @@ final class HttpReply {
                 .addListener(write -> over.accept(write.isSuccess()));
     }
 
-    /// After the last part.
+    /// Completes a chunked response.
     void end() {
         if (!isDone) {
             finish(LastHttpContent.EMPTY_LAST_CONTENT);
         }
     }
 
-    /// Ends the connection, so that the client does not take what it has for the whole answer.
+    /// Closes the connection, so that the client does not take a partial response for a complete
+    /// one.
     void cut() {
         var _ = context.close();
     }

@@ -3,7 +3,7 @@ package dev.mainstay.server.kv.json;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
-/// gRPC's status as the gateway of etcd 3.5 tells it over HTTP.
+/// Maps a gRPC status to HTTP as the gateway of etcd 3.5 does.
 final class HttpStatusCodes {
 
     private static final int MESSAGE_MAX = 1_000;
@@ -52,7 +52,7 @@ final class HttpStatusCodes {
         if (description == null) {
             return status.getCode().name();
         }
-        // Some parsers repeat all that they were given.
+        // Some parse errors quote their whole input.
         return description.length() <= MESSAGE_MAX
                 ? description
                 : description.substring(0, MESSAGE_MAX) + "...";

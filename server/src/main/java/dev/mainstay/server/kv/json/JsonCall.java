@@ -12,14 +12,15 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One call of a service for an HTTP client. The service answers on any thread; the fields and the
-/// reply belong to the connection's event loop.
+/// Performs one gRPC call for an HTTP client. The service responds on any thread; the fields and
+/// the reply belong to the connection's event loop.
 final class JsonCall<Q, A> extends ClientCall.Listener<A> {
 
-    /// A client that has not read a large answer any further for so long makes room for others.
+    /// A client that stops reading a large response for this long is disconnected, to make room for
+    /// others.
     private static final Duration READING_PAUSE_MAX = Duration.ofSeconds(10);
 
-    /// A stream may wait for its client: it holds one message.
+    /// A stream may wait for its client indefinitely, since it holds only one message.
     private static final Duration FOREVER = Duration.ofDays(1_000);
 
     private final ClientCall<Q, A> call;
@@ -28,10 +29,10 @@ final class JsonCall<Q, A> extends ClientCall.Listener<A> {
     private final boolean isStream;
     private @Nullable A answer;
 
-    /// The client does not have the stream's last message yet.
+    /// Whether the stream's last message is still being written.
     private boolean isSending;
 
-    /// The call's, when it came meanwhile.
+    /// The call's final status, if it arrived during that write.
     private @Nullable Status end;
 
     private JsonCall(
@@ -56,7 +57,7 @@ final class JsonCall<Q, A> extends ClientCall.Listener<A> {
         var listener = new JsonCall<>(call, method, unread, reply);
         reply.onHangUp(() -> call.cancel("the HTTP client has gone", null));
         call.start(listener, headers);
-        // Two: for an answer that must be the only one, gRPC wants to see that nothing follows.
+        // A unary call requests two messages, so that gRPC can verify that no second one follows.
         call.request(method.getType() == MethodType.UNARY ? 2 : 1);
         for (var request : requests) {
             @SuppressWarnings("unchecked") // Parsed as what the method takes.
@@ -68,16 +69,17 @@ final class JsonCall<Q, A> extends ClientCall.Listener<A> {
 
     @Override
     public void onMessage(A message) {
-        reply.loop().execute(() -> heard(message));
+        reply.loop().execute(() -> handleMessage(message));
     }
 
-    private void heard(A message) {
+    private void handleMessage(A message) {
         if (!isStream) {
             answer = message;
             return;
         }
         reply.stream();
-        // The next one only when this one has left: a slow client slows down the service.
+        // Request the next message only after this one is written, so that a slow client slows the
+        // service.
         var result = (Message) message;
         isSending = true;
         if (LargeResponsePrinter.isFor(result)) {
@@ -128,15 +130,15 @@ final class JsonCall<Q, A> extends ClientCall.Listener<A> {
             return;
         }
         long bytes = whole.getSerializedSize();
-        if (!unread.take(bytes)) {
-            // Clients repeat reads after that, and take nothing that may have written for refused.
+        if (!unread.tryReserve(bytes)) {
+            // On a timeout, clients retry reads, and do not assume that a write has failed.
             failed(Status.UNAVAILABLE.withDescription("etcdserver: request timed out"));
             return;
         }
         reply.begin();
         new LargeResponsePrinter(reply, "", whole, "", READING_PAUSE_MAX)
                 .start(isWhole -> {
-                    unread.giveBack(bytes);
+                    unread.release(bytes);
                     if (isWhole) {
                         reply.end();
                     } else {

@@ -12,12 +12,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses what protobuf's parser would take for something else: an unknown name of an enum, which
-/// becomes its default, text that is not base64, and what only looks like JSON. Bounds what the
-/// parser is given: it makes objects of all values at once. One for the messages of one request.
+/// Validates JSON before protobuf's lenient parser sees it. It refuses unknown enum names, which
+/// would become the default, invalid base64, and invalid JSON. It also limits the number of values,
+/// since the parser creates objects for all of them at once. One instance serves the messages of
+/// one request.
 final class JsonCheck {
 
-    /// Four for each put of the largest transaction that the settings allow, and some.
+    /// A little more than four values for each put of the largest transaction that the settings
+    /// allow.
     private static final int VALUES_MAX = 500_000;
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\(u000[aAdD]|.)");
@@ -25,7 +27,7 @@ final class JsonCheck {
     private int values;
     private boolean hasLineBreaks;
 
-    /// Gives the text that means the same to protobuf's parser.
+    /// Validates one message, and returns the text to pass to protobuf's parser.
     String check(String text, Descriptor type) throws InvalidProtocolBufferException {
         var in = new JsonReader(new StringReader(text));
         in.setStrictness(Strictness.STRICT);
@@ -39,7 +41,7 @@ final class JsonCheck {
         return hasLineBreaks ? withoutLineBreaks(text) : text;
     }
 
-    /// Some encoders of base64 make lines of it.
+    /// Removes escaped line breaks, which some base64 encoders insert.
     private static String withoutLineBreaks(String text) {
         return ESCAPE.matcher(text)
                 .replaceAll(found -> {
@@ -49,8 +51,8 @@ final class JsonCheck {
                 });
     }
 
-    /// @param field whose value it is, or of whose values one; null for what is ignored
-    /// @param type of the message that it is, if it is one
+    /// @param field the field that the value belongs to; null for an ignored field
+    /// @param type the value's message type, if it is a message
     private void value(JsonReader in, @Nullable FieldDescriptor field, @Nullable Descriptor type)
             throws IOException {
         if (++values > VALUES_MAX) {
@@ -116,8 +118,8 @@ final class JsonCheck {
         }
     }
 
-    /// Where `text` stops being base64 as Go decodes it, with padding and maybe line breaks; -1 if
-    /// it does not.
+    /// Returns the index of the first error in `text` by Go's base64 rules, which require padding
+    /// and allow line breaks, or -1.
     static int notBase64At(String text) {
         int digits = 0;
         int padding = 0;

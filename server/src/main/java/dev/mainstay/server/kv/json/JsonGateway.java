@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the port answers over HTTP/1.1: etcd's services as JSON, its version, health and metrics.
-/// Not for web pages of others, which etcd's CORS headers let into the database of who looks at
-/// them. Runs on the connections' event loops and keeps nothing between requests.
+/// Serves HTTP/1.1 on the gRPC port: etcd's services as JSON, and the version, health and metrics
+/// pages. Unlike etcd, it refuses cross-origin calls, which would let any web page reach its
+/// visitor's database. Runs on the connections' event loops and keeps no state between requests.
 public final class JsonGateway {
 
     private static final Logger LOG = LoggerFactory.getLogger(JsonGateway.class);
@@ -44,7 +44,7 @@ public final class JsonGateway {
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final String BEARER = "Bearer ";
 
-    /// Of a client that streams them.
+    /// The most messages in the body of a client-streaming call.
     private static final int MESSAGES_MAX = 1_000;
 
     private static final int BODY_BYTES_MIN = 5 << 20;
@@ -56,16 +56,16 @@ public final class JsonGateway {
     private final MonitorAccess monitors;
     private final ThrottledAudit audit = new ThrottledAudit();
 
-    /// Answers; as much as of gRPC's: the largest of them fits.
+    /// Limits unread responses. The size matches gRPC's limit, so that the largest response fits.
     private final ByteLimit unread = new ByteLimit(48L << 20);
 
-    /// Bodies of requests, in native memory.
+    /// Limits request bodies, which are in native memory.
     private final ByteLimit bodies = new ByteLimit(32L << 20);
 
-    /// @param services leads to etcd's services of this node, best in process and on the calling
-    ///   thread
-    /// @param metrics in Prometheus' text form; may take a moment
-    /// @param messageBytesMax of one request, as over gRPC
+    /// @param services a channel to this node's etcd services, ideally in process and on the
+    ///   calling thread
+    /// @param metrics supplies Prometheus' text format; may block briefly
+    /// @param messageBytesMax the size limit of one request, as over gRPC
     public JsonGateway(
             Channel services, Gateway gateway, Supplier<String> metrics, int messageBytesMax) {
         this(services, gateway, metrics, messageBytesMax, MonitorAccess.ANYBODY);
@@ -89,13 +89,13 @@ public final class JsonGateway {
         return bodies;
     }
 
-    /// The largest message as base64, and room for values that are too large to be refused as etcd
-    /// does.
+    /// Returns the size limit of a body. It holds the largest message as base64, and leaves room
+    /// for oversized values to get etcd's own error.
     int bodyBytesMax() {
         return Math.max(BODY_BYTES_MIN, messageBytesMax / 2 * 3);
     }
 
-    /// Reads `request` before it returns.
+    /// Handles a request. It has finished reading `request` when it returns.
     void answer(FullHttpRequest request, HttpReply reply) {
         var uri = request.uri();
         int mark = uri.indexOf('?');
@@ -120,7 +120,8 @@ public final class JsonGateway {
         }
     }
 
-    /// Browsers say whose page it is that asks, also where the page may not see the answer.
+    /// Detects a cross-origin request. Browsers send the page's origin even when the page may not
+    /// read the response.
     private static boolean isFromAnotherSite(FullHttpRequest request) {
         var origin = request.headers().get(HttpHeaderNames.ORIGIN);
         var host = request.headers().get(HttpHeaderNames.HOST);
@@ -201,7 +202,7 @@ public final class JsonGateway {
         return messages;
     }
 
-    /// A call in process has no wire that could refuse.
+    /// Checks the size here, because an in-process call has no transport that would.
     private void refuseIfTooLarge(Message message) throws TooLargeException {
         int bytes = message.getSerializedSize();
         if (bytes > messageBytesMax) {
@@ -223,14 +224,14 @@ public final class JsonGateway {
         return headers;
     }
 
-    /// Healthy is a node with space on its disk that could answer a strict read, or with
-    /// `serializable` any read.
+    /// Reports the node as healthy if it has disk space, has not diverged, and can serve a strict
+    /// read. With `serializable`, the strict read is not required.
     private void health(String question, boolean isWritable, Probe probe) {
         if (!isWritable || gateway.isDiverged()) {
             probe.unhealthy(isWritable ? "ALARM CORRUPT" : "ALARM NOSPACE");
         } else if (question.contains("serializable=true")) {
             probe.healthy();
-        } else if (gateway.standing().leader() == null) {
+        } else if (gateway.status().leader() == null) {
             probe.unhealthy("RAFT NO LEADER");
         } else {
             gateway.whenStrict(
@@ -239,9 +240,10 @@ public final class JsonGateway {
         }
     }
 
-    /// Who asks whether this node is well.
+    /// The response to one health check.
     ///
-    /// @param isText plain words, for those who look at the status only; else etcd's JSON
+    /// @param isText whether to send plain text, for probes that read only the status; else etcd's
+    ///   JSON
     private record Probe(HttpReply reply, boolean isText) {
 
         void answer(Readiness readiness) {

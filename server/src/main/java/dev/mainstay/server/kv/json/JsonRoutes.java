@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Which path calls which method: etcd's, with the prefixes of its releases.
+/// Maps etcd's HTTP paths, under the prefixes of all its releases, to gRPC methods.
 final class JsonRoutes {
 
     private static final List<String> PREFIXES = List.of("/v3/", "/v3beta/", "/v3alpha/");

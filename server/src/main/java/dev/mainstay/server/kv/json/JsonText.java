@@ -22,7 +22,7 @@ final class JsonText {
         try {
             return PRINTER.print(message);
         } catch (InvalidProtocolBufferException e) {
-            // Only a message of type Any can fail so, and there is none.
+            // Only a message of type Any can fail this way, and this API has none.
             throw new AssertionError(e);
         }
     }
@@ -41,8 +41,8 @@ final class JsonText {
         return print(StringValue.of(text));
     }
 
-    /// The first JSON objects that `text` consists of, one after the other; what is not well-formed
-    /// ends up in one of them and fails when that is parsed.
+    /// Splits `text` into its first `atMost` top-level JSON objects. Malformed text ends up in one
+    /// of the pieces, and fails when that is parsed.
     static List<String> split(String text, int atMost) {
         var objects = new ArrayList<String>();
         int depth = 0;

@@ -13,22 +13,24 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Prints a large message to an HTTP client, on a virtual thread: the event loop has others to
-/// serve meanwhile. Piece by piece, as fast as the client reads, so that its text, which is a third
-/// longer than the message itself, is never in memory as a whole.
+/// Prints a large message to an HTTP client on a virtual thread, to keep the event loop free. It
+/// prints in pieces, as fast as the client reads, so the whole text, a third longer than the
+/// message, is never in memory.
 ///
-/// @param patience with a client that takes no piece
+/// @param patience how long to wait for the client to read a piece
 record LargeResponsePrinter(
         HttpReply reply, String before, Message message, String after, Duration patience) {
 
     private static final int PIECE_BYTES = 64 << 10;
 
-    /// What is smaller is printed sooner than handed over.
+    /// Returns whether the message is large. Smaller ones print faster than a hand-off to another
+    /// thread.
     static boolean isFor(Message message) {
         return message.getSerializedSize() >= PIECE_BYTES;
     }
 
-    /// `over` hears on the event loop whether the client has all of it.
+    /// Starts printing. `over` is called on the event loop, with true if the whole message was
+    /// written.
     void start(Consumer<Boolean> over) {
         var _ =
                 Thread.ofVirtual()
@@ -66,7 +68,7 @@ record LargeResponsePrinter(
             write(new byte[] {(byte) one}, 0, 1);
         }
 
-        /// Returns when the client's connection has taken them: the array is the caller's again.
+        /// Blocks until the connection has taken the bytes, so that the caller can reuse the array.
         @Override
         public void write(byte[] bytes, int from, int count) throws IOException {
             var piece = Unpooled.wrappedBuffer(bytes, from, count);

@@ -17,14 +17,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// gRPC and HTTP/1.1 on one port.
+/// Serves gRPC and HTTP/1.1 on one port.
 ///
-/// gRPC's hook for this is its protocol negotiator: ours looks at the first bytes and then either
-/// lets gRPC's own go on or takes the connection out of gRPC's hands. gRPC still counts such a
-/// connection as one of its transports: a server that shuts down closes it.
+/// It installs a gRPC protocol negotiator that inspects the first bytes, and then either continues
+/// with gRPC's own negotiator or takes the connection over. gRPC still counts such a connection as
+/// one of its transports, and closes it at shutdown.
 public final class PortUnification {
 
-    /// How long a connection may take to say what it speaks.
+    /// How long a connection may take to send its first bytes.
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final Attributes.Key<Channel> CONNECTION =
@@ -39,12 +39,12 @@ public final class PortUnification {
         configure(server, gateway, PATIENCE);
     }
 
-    /// @param door makes what stands before all else on a connection, such as TLS; may give null
+    /// @param firstHandler supplies the first handler of each connection, such as TLS, or null
     public static void configure(
             NettyServerBuilder server,
             JsonGateway gateway,
-            Supplier<? extends @Nullable ChannelHandler> door) {
-        configure(server, gateway, PATIENCE, door);
+            Supplier<? extends @Nullable ChannelHandler> firstHandler) {
+        configure(server, gateway, PATIENCE, firstHandler);
     }
 
     static void configure(NettyServerBuilder server, JsonGateway gateway, Duration patience) {
@@ -55,16 +55,19 @@ public final class PortUnification {
             NettyServerBuilder server,
             JsonGateway gateway,
             Duration patience,
-            Supplier<? extends @Nullable ChannelHandler> door) {
+            Supplier<? extends @Nullable ChannelHandler> firstHandler) {
         server.protocolNegotiator(
                 new Negotiator(
-                        InternalProtocolNegotiators.serverPlaintext(), gateway, patience, door));
-        // gRPC would close every HTTP/1.1 connection when its handshake is not over in two
-        // minutes; we have a limit of our own, and it is shorter.
+                        InternalProtocolNegotiators.serverPlaintext(),
+                        gateway,
+                        patience,
+                        firstHandler));
+        // gRPC would close every HTTP/1.1 connection after two minutes, as an unfinished handshake.
+        // Our own limit is shorter anyway.
         server.handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS);
     }
 
-    /// Ends the connection of a call with these attributes, and with it all its calls. Does nothing
+    /// Closes the connection of the call with these attributes, ending all its calls. Does nothing
     /// for a call of the JSON gateway.
     public static void hangUp(Attributes call) {
         var connection = call.get(CONNECTION);
@@ -73,11 +76,11 @@ public final class PortUnification {
         }
     }
 
-    /// The same by its channel, which may have been closed already.
+    /// Closes a connection, which may be closed already.
     public static void hangUp(Channel connection) {
         var first = connection.pipeline().firstContext();
         if (first != null) {
-            // From before gRPC's handler, which would wait for its streams to end.
+            // Bypass gRPC's handler, which would wait for its streams to end.
             var _ = first.close();
         }
     }
@@ -90,14 +93,15 @@ public final class PortUnification {
         }
     }
 
-    /// Bytes that the system has taken for the client of a call with these attributes.
+    /// Returns the bytes that the operating system has accepted for the connection of this call.
     public static long sentBytes(Attributes call) {
         var sent = call.get(SENT);
         return sent == null ? 0 : sent.bytes();
     }
 
-    /// gRPC's event that begins its negotiation, with what its calls shall know of `connection`.
-    static Object naming(Channel connection, SentBytes sent, Object event) {
+    /// Adds the connection's details to gRPC's negotiation event, so that its calls see them as
+    /// attributes.
+    static Object withConnection(Channel connection, SentBytes sent, Object event) {
         if (!(event instanceof ProtocolNegotiationEvent begins)) {
             return event;
         }
@@ -116,7 +120,7 @@ public final class PortUnification {
             InternalProtocolNegotiator.ProtocolNegotiator grpc,
             JsonGateway gateway,
             Duration patience,
-            Supplier<? extends @Nullable ChannelHandler> door)
+            Supplier<? extends @Nullable ChannelHandler> firstHandler)
             implements InternalProtocolNegotiator.ProtocolNegotiator {
 
         @Override
@@ -126,7 +130,8 @@ public final class PortUnification {
 
         @Override
         public ChannelHandler newHandler(GrpcHttp2ConnectionHandler handler) {
-            return new ProtocolDetector(grpc.newHandler(handler), gateway, patience, door.get());
+            return new ProtocolDetector(
+                    grpc.newHandler(handler), gateway, patience, firstHandler.get());
         }
 
         @Override

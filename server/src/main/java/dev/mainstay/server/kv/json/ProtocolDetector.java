@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Waits for a connection's first bytes and makes it a gRPC or an HTTP/1.1 connection; anything
-/// else is closed, and so is who keeps us waiting. Runs on the connection's event loop.
+/// Waits for a connection's first bytes and sets it up for gRPC or HTTP/1.1. It closes a connection
+/// that sends anything else, or nothing for too long. Runs on the connection's event loop.
 final class ProtocolDetector extends ByteToMessageDecoder {
 
     private static final byte[] HTTP2 = ascii("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
@@ -34,19 +34,19 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     private final ChannelHandler grpc;
     private final JsonGateway gateway;
     private final Duration patience;
-    private final @Nullable ChannelHandler door;
+    private final @Nullable ChannelHandler firstHandler;
     private @Nullable Future<?> limit;
 
-    /// gRPC's own event, kept until its handler is there.
+    /// gRPC's negotiation event, held until gRPC's handler is installed.
     private @Nullable Object negotiationBegins;
 
-    /// @param door hands on what comes, decrypted
+    /// @param firstHandler precedes this handler and decrypts the input, or null
     ProtocolDetector(
             ChannelHandler grpc,
             JsonGateway gateway,
             Duration patience,
-            @Nullable ChannelHandler door) {
-        this.door = door;
+            @Nullable ChannelHandler firstHandler) {
+        this.firstHandler = firstHandler;
         this.grpc = grpc;
         this.gateway = gateway;
         this.patience = patience;
@@ -58,8 +58,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             close(context);
             return;
         }
-        if (door != null) {
-            context.pipeline().addBefore(context.name(), null, door);
+        if (firstHandler != null) {
+            context.pipeline().addBefore(context.name(), null, firstHandler);
         }
         limit =
                 context.executor()
@@ -104,9 +104,9 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         context.pipeline().addFirst(sent).addAfter(context.name(), null, grpc);
         if (negotiationBegins != null) {
             context.fireUserEventTriggered(
-                    PortUnification.naming(context.channel(), sent, negotiationBegins));
+                    PortUnification.withConnection(context.channel(), sent, negotiationBegins));
         }
-        // Hands on the bytes that were read.
+        // Removing this handler passes on the bytes that it has read.
         context.pipeline().remove(this);
     }
 
@@ -117,7 +117,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             close(context);
             return;
         }
-        // Behind us is only gRPC's handler that holds back writes until it has negotiated.
+        // The only later handler is gRPC's, which buffers writes until negotiation ends.
         while (pipeline.last() != this) {
             var _ = pipeline.removeLast();
         }

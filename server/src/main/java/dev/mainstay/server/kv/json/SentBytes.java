@@ -6,8 +6,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 
-/// Counts what a connection has sent: by that a client that reads slowly is told from one that
-/// stands still. The last to see what is written.
+/// Counts the bytes that a connection has sent, to distinguish a slow client from a stalled one. It
+/// is the last handler to see outbound data.
 final class SentBytes extends ChannelOutboundHandlerAdapter {
 
     private final Channel connection;
@@ -15,16 +15,16 @@ final class SentBytes extends ChannelOutboundHandlerAdapter {
     /// Event loop only.
     private long total;
 
-    /// The same for other threads, and therefore volatile.
+    /// A copy of `total` for other threads. Written by the event loop.
     private volatile long written;
 
     SentBytes(Channel connection) {
         this.connection = connection;
     }
 
-    /// Any thread.
+    /// Returns the bytes that have left the outbound buffer. Any thread.
     long bytes() {
-        // In this order, or what is written meanwhile would count as sent.
+        // Read in this order, or bytes written in between would count as sent.
         long given = written;
         var waiting = connection.unsafe().outboundBuffer();
         return waiting == null ? given : given - waiting.totalPendingWriteBytes();

@@ -1,9 +1,9 @@
-/// etcd's JSON gateway, `/version` and `/health`, on the port that gRPC is served on: a
-/// connection's first bytes say which of the two it speaks.
+/// etcd's JSON gateway, `/version` and `/health`, served on the gRPC port. Start at [JsonGateway];
+/// [PortUnification] tells the two protocols apart by a connection's first bytes. The package only
+/// translates, and leaves the meaning of calls to the services.
 ///
-/// Threads: everything of one connection runs on its Netty event loop, which never blocks; answers
-/// of the services come from any thread and are passed on to it. Translates only: what a call means
-/// is the services' business.
+/// Each connection runs on its Netty event loop, which never blocks. Responses arrive on any thread
+/// and are handed to that loop.
 @NullMarked
 package dev.mainstay.server.kv.json;
 

@@ -8,53 +8,54 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 
-/// Brings watches that are behind to where the dispatcher is: in waves, a slice of the feed at a
-/// time, at most so many at once. Confined to the dispatcher; only [CatchUpGroup#read] runs
-/// elsewhere.
+/// Brings lagging watches up to the dispatcher's revision, like etcd's unsynced watchers. It reads
+/// the feed in slices, for a limited number of [CatchUpGroup]s at a time. Confined to the
+/// dispatcher, except for [CatchUpGroup#read].
 ///
-/// The hand-over loses and doubles nothing, because it happens on the dispatcher between two of its
-/// own steps: a watch joins when its [Watcher#next] is beyond what was dispatched.
+/// The hand-over neither loses nor repeats events, because it happens on the dispatcher between two
+/// of its steps: a watch becomes synced when its [Watcher#next] is beyond the dispatched revision.
 final class CatchUp {
 
-    /// What the dispatcher does for it.
+    /// The dispatcher's operations that catching up needs.
     interface Host {
 
-        /// The revision up to which synced watches have everything.
+        /// Returns the revision up to which synced watches have all their events.
         long dispatched();
 
-        /// Puts a revision into the outbox, or parks the watch; false then.
+        /// Puts a revision's events into the outbox. If they do not fit, parks the watch and
+        /// returns false.
         boolean deliver(Watcher watcher, long revision, List<WatchEvent> events);
 
         void join(Watcher watcher);
 
         void compacted(Watcher watcher, long floor);
 
-        /// The feed could not be read.
+        /// Ends the watch's stream, because the feed could not be read.
         void broken(Watcher watcher);
 
         void post(Runnable work);
     }
 
-    private static final int WAVE_WATCHES_MAX = 512;
+    private static final int GROUP_WATCHES_MAX = 512;
 
-    /// Watches this close to each other share a wave.
-    private static final long WAVE_REVISIONS = 1024;
+    /// Watches within this many revisions of each other share a group.
+    private static final long GROUP_REVISIONS = 1024;
 
-    /// So close to the dispatcher, and in memory, a wave is finished on the dispatcher itself:
-    /// under constant writes a storage thread might run after it for ever.
+    /// A group this close to the dispatcher, with its changes in memory, is finished on the
+    /// dispatcher itself. Under constant writes a storage thread might never catch up.
     private static final long INLINE_REVISIONS = 4096;
 
     private final Gateway gateway;
     private final Host host;
-    private final int wavesMax;
+    private final int groupsMax;
     private final ArrayDeque<Watcher> waiting = new ArrayDeque<>();
-    private int waves;
+    private int groups;
     private boolean isStopped;
 
-    CatchUp(Gateway gateway, Host host, int wavesMax) {
+    CatchUp(Gateway gateway, Host host, int groupsMax) {
         this.gateway = gateway;
         this.host = host;
-        this.wavesMax = wavesMax;
+        this.groupsMax = groupsMax;
     }
 
     void add(Watcher watcher) {
@@ -62,23 +63,23 @@ final class CatchUp {
         waiting.add(watcher);
     }
 
-    /// Begins no wave and ends each that comes back from its storage thread.
+    /// Starts no more groups, and ends each running one when it returns from its storage thread.
     void stop() {
         isStopped = true;
     }
 
     boolean isReading() {
-        return waves > 0;
+        return groups > 0;
     }
 
-    /// Begins as many waves as may run.
+    /// Starts as many groups as may run.
     void begin() {
-        while (!isStopped && waves < wavesMax && !waiting.isEmpty()) {
+        while (!isStopped && groups < groupsMax && !waiting.isEmpty()) {
             var watchers = pickNeighbours();
             if (watchers.isEmpty()) {
                 continue;
             }
-            waves++;
+            groups++;
             advance(new CatchUpGroup(gateway.feed(), watchers));
         }
     }
@@ -90,8 +91,8 @@ final class CatchUp {
             var watcher = each.next();
             if (watcher.state != State.BEHIND) {
                 each.remove();
-            } else if (Math.abs(watcher.next - near) <= WAVE_REVISIONS
-                    && picked.size() < WAVE_WATCHES_MAX) {
+            } else if (Math.abs(watcher.next - near) <= GROUP_REVISIONS
+                    && picked.size() < GROUP_WATCHES_MAX) {
                 picked.add(watcher);
                 each.remove();
             }
@@ -99,73 +100,73 @@ final class CatchUp {
         return picked;
     }
 
-    /// Reads on: here when the rest is short, else on a storage thread.
-    private void advance(CatchUpGroup wave) {
-        while (isAlive(wave)) {
-            if (!wave.isNear() || host.dispatched() - wave.end() > INLINE_REVISIONS) {
-                readElsewhere(wave);
+    /// Continues reading, on this thread if little is left, else on a storage thread.
+    private void advance(CatchUpGroup group) {
+        while (isAlive(group)) {
+            if (!group.isInMemory() || host.dispatched() - group.end() > INLINE_REVISIONS) {
+                readElsewhere(group);
                 return;
             }
             try {
-                spread(wave, wave.read());
+                spread(group, group.read());
             } catch (CompactedException e) {
-                compacted(wave, e.floor());
+                compacted(group, e.floor());
             }
         }
     }
 
-    private void readElsewhere(CatchUpGroup wave) {
+    private void readElsewhere(CatchUpGroup group) {
         try {
-            gateway.storageThreads().execute(() -> read(wave));
+            gateway.storageThreads().execute(() -> read(group));
         } catch (RejectedExecutionException _) {
-            broken(wave);
-            advance(wave);
+            broken(group);
+            advance(group);
         }
     }
 
-    /// On a storage thread.
-    private void read(CatchUpGroup wave) {
-        Runnable result = () -> broken(wave);
+    /// Reads one slice on a storage thread, and posts the result to the dispatcher.
+    private void read(CatchUpGroup group) {
+        Runnable result = () -> broken(group);
         try {
-            var slice = wave.read();
-            result = () -> spread(wave, slice);
+            var slice = group.read();
+            result = () -> spread(group, slice);
         } catch (CompactedException e) {
-            result = () -> compacted(wave, e.floor());
+            result = () -> compacted(group, e.floor());
         } finally {
-            // Also when reading failed: nobody may wait for a wave that is gone.
+            // Post even after a failure, or the dispatcher would wait for this group for ever.
             var handling = result;
             host.post(() -> {
                 handling.run();
-                advance(wave);
+                advance(group);
             });
         }
     }
 
-    private void spread(CatchUpGroup wave, CatchUpGroup.Slice slice) {
+    private void spread(CatchUpGroup group, CatchUpGroup.Slice slice) {
         for (var portion : slice.portions()) {
             var watcher = portion.watcher();
-            // One that was parked by an earlier portion must not get a later one.
+            // A watch that an earlier portion has parked must not get a later portion.
             if (watcher.state == State.BEHIND
                     && !host.deliver(watcher, portion.revision(), portion.events())) {
-                wave.remove(watcher);
+                group.remove(watcher);
             }
         }
-        for (var watcher : List.copyOf(wave.watchers())) {
+        for (var watcher : List.copyOf(group.watchers())) {
             if (watcher.state != State.BEHIND) {
-                wave.remove(watcher);
+                group.remove(watcher);
                 continue;
             }
             watcher.next = Math.max(watcher.next, slice.end() + 1);
             if (watcher.next > host.dispatched()) {
-                wave.remove(watcher);
+                group.remove(watcher);
                 host.join(watcher);
             }
         }
     }
 
-    private void compacted(CatchUpGroup wave, long floor) {
-        for (var watcher : List.copyOf(wave.watchers())) {
-            wave.remove(watcher);
+    private void compacted(CatchUpGroup group, long floor) {
+        for (var watcher : List.copyOf(group.watchers())) {
+            group.remove(watcher);
             if (watcher.state != State.BEHIND) {
                 continue;
             }
@@ -177,20 +178,20 @@ final class CatchUp {
         }
     }
 
-    private void broken(CatchUpGroup wave) {
-        for (var watcher : List.copyOf(wave.watchers())) {
-            wave.remove(watcher);
+    private void broken(CatchUpGroup group) {
+        for (var watcher : List.copyOf(group.watchers())) {
+            group.remove(watcher);
             host.broken(watcher);
         }
     }
 
-    /// Whether it goes on; ends it if not.
-    private boolean isAlive(CatchUpGroup wave) {
-        if (!isStopped && !wave.watchers().isEmpty()) {
+    /// Returns whether the group continues, and closes it if not.
+    private boolean isAlive(CatchUpGroup group) {
+        if (!isStopped && !group.watchers().isEmpty()) {
             return true;
         }
-        wave.close();
-        waves--;
+        group.close();
+        groups--;
         return false;
     }
 }

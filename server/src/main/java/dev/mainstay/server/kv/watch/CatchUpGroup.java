@@ -8,14 +8,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
-/// Watches that are behind by about the same distance, and the cursor that they share. Owned by
-/// whoever works on it: a storage thread while it reads a slice, else the dispatcher.
+/// Watches that lag by about the same distance, and the feed cursor that they share. A storage
+/// thread owns the group while it reads a slice; otherwise the dispatcher does.
 final class CatchUpGroup {
 
-    /// One revision for one watch.
+    /// The events of one revision for one watch.
     record Portion(Watcher watcher, long revision, List<WatchEvent> events) {}
 
-    /// What a stretch of the feed holds for the wave's watches: all of it, up to `end`.
+    /// All events for the group's watches in a stretch of the feed that ends at revision `end`.
     record Slice(List<Portion> portions, long end) {}
 
     private static final long SLICE_BYTES = 512 << 10;
@@ -26,8 +26,8 @@ final class CatchUpGroup {
     private final WatchIndex index = new WatchIndex();
     private long end;
 
-    /// How much to read at once: little when many watches may want all of it, for what they have no
-    /// room for is read in vain; more as long as they want little.
+    /// How much to read at once. It starts small for many watches, since events that do not fit
+    /// into their outboxes are read in vain, and grows while few events match.
     private long batchBytes;
 
     CatchUpGroup(Feed feed, Collection<Watcher> watchers) {
@@ -50,22 +50,22 @@ final class CatchUpGroup {
         index.remove(watcher);
     }
 
-    /// The revision up to which it has read.
+    /// Returns the revision up to which the group has read.
     long end() {
         return end;
     }
 
-    boolean isNear() {
-        return cursor.isNear();
+    boolean isInMemory() {
+        return cursor.isInMemory();
     }
 
-    /// Reads until there is enough to deliver, or enough was read, or there is nothing newer.
+    /// Reads until a slice's worth has been read or has matched, or the feed has nothing newer.
     Slice read() throws CompactedException {
         var portions = new ArrayList<Portion>();
         long bytesRead = 0;
         long bytesFound = 0;
         while (bytesRead < SLICE_BYTES && bytesFound < SLICE_BYTES) {
-            // Before reading: what is published later may be missing from an empty answer.
+            // Read this first, because an empty batch says nothing about later publications.
             long newest = feed.newest();
             int before = portions.size();
             var batch = cursor.next(batchBytes);

@@ -8,22 +8,21 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// What waits to be sent on one stream, bounded in bytes, and more so the more others hold back.
-/// Filled by the dispatcher, emptied by the event loop; the lock is held for a few instructions
-/// only.
+/// The queue of unsent responses of one stream. Its size limit shrinks as the other outboxes fill.
+/// The dispatcher fills it and the event loop empties it, each holding the lock only briefly.
 ///
-/// A watch's events keep their order, and a notice comes after all that was put before it and
-/// before all that is put after it: that is what makes a progress notice true. Between two notices,
-/// revisions of one watch are joined into one part.
+/// A watch's events keep their order, and no event passes a notice in either direction, which is
+/// what makes a progress notice true. Between two notices, the revisions of one watch are joined
+/// into one part.
 final class Outbox {
 
     /// Something to send.
     sealed interface Item {
-        /// What it keeps in memory.
+        /// Returns the memory that the item holds.
         long bytes();
     }
 
-    /// A response that is complete.
+    /// A finished response without events, such as created, canceled or progress.
     record Notice(WatchResponse response) implements Item {
         @Override
         public long bytes() {
@@ -66,7 +65,7 @@ final class Outbox {
 
     private static final int NOTICE_BYTES = 128;
 
-    private final OutboxBudget room;
+    private final OutboxBudget budget;
     private final long bytesMax;
     private final long partBytesMax;
 
@@ -76,26 +75,26 @@ final class Outbox {
     private final ArrayDeque<Item> items = new ArrayDeque<>();
     private long bytes;
 
-    /// Counts notices: parts of different eras are not joined.
+    /// Counts notices. Parts separated by a notice are not joined.
     private long era;
 
     private boolean isShort;
 
-    /// Nothing is sent any more.
+    /// Whether the stream has ended, so that nothing more is sent.
     private boolean isClosed;
 
-    /// What the smallest one needs that was turned away since somebody was told last.
+    /// The size of the smallest offer refused since [#isRelieved] last returned true.
     private long wanted;
 
-    /// @param room shared with the other outboxes
-    Outbox(OutboxBudget room, long bytesMax, long partBytesMax) {
-        this.room = room;
+    /// @param budget shared with the other outboxes
+    Outbox(OutboxBudget budget, long bytesMax, long partBytesMax) {
+        this.budget = budget;
         this.bytesMax = bytesMax;
         this.partBytesMax = partBytesMax;
     }
 
-    /// One revision for one watch; false if there is no room, and then the outbox will tell when
-    /// there is ([#isRelieved]). An empty outbox has room for anything.
+    /// Adds one revision's events for one watch. Returns false if they do not fit; [#isRelieved]
+    /// later reports when there is room. An empty outbox accepts any size.
     boolean offer(Watcher watcher, long revision, List<WatchEvent> events) {
         long cost = 0;
         for (var event : events) {
@@ -133,8 +132,8 @@ final class Outbox {
         return part;
     }
 
-    /// Always has room: who asks for notices is slowed down at the other end, and nobody is told
-    /// unasked, when it [#isFull].
+    /// Adds a notice, which always fits. While the outbox [#isFull], the client's requests are not
+    /// read and no periodic notices are added.
     void put(WatchResponse notice) {
         lock.lock();
         try {
@@ -148,7 +147,8 @@ final class Outbox {
         }
     }
 
-    /// Whether it is more than half full; if so, the outbox will tell when it is not any more.
+    /// Returns whether the outbox is more than half full. If so, [#isRelieved] later reports when
+    /// it has drained.
     boolean isFull() {
         lock.lock();
         try {
@@ -159,7 +159,7 @@ final class Outbox {
         }
     }
 
-    /// The next item, if there is one and `hasRoom` for as many bytes.
+    /// Removes and returns the next item if `hasRoom` accepts its size; else returns null.
     @Nullable Item take(LongPredicate hasRoom) {
         lock.lock();
         try {
@@ -181,11 +181,11 @@ final class Outbox {
         }
     }
 
-    /// Whether somebody was turned away and there is room again now; says so once.
+    /// Returns true, once, when there is room again after the outbox was found full.
     boolean isRelieved() {
         lock.lock();
         try {
-            // Who needs more would be turned away again, without end.
+            // Wait until a refused offer fits, or it would be refused again and again.
             long share = share();
             boolean hasRoom = bytes == 0 || (bytes <= share / 2 && bytes + wanted <= share);
             boolean isRelieved = isShort && hasRoom;
@@ -199,7 +199,7 @@ final class Outbox {
         }
     }
 
-    /// Forgets everything, and whatever is still to come.
+    /// Discards all queued and future items.
     void close() {
         lock.lock();
         try {
@@ -211,13 +211,14 @@ final class Outbox {
         }
     }
 
-    /// Never next to nothing: who reads is not to wait for those who do not.
+    /// Returns this outbox's current limit. It has a minimum, so that clients that read are not
+    /// starved by those that do not.
     private long share() {
-        return Math.min(bytesMax, Math.max(bytesMax / 64, room.share()));
+        return Math.min(bytesMax, Math.max(bytesMax / 64, budget.share()));
     }
 
     private void hold(long more) {
         bytes += more;
-        room.take(more);
+        budget.take(more);
     }
 }

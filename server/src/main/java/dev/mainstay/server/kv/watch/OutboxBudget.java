@@ -2,10 +2,8 @@ package dev.mainstay.server.kv.watch;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The memory that the outboxes of all streams have together. Each may hold a part of what is left:
-/// the more clients do not read, the less is kept for each.
-///
-/// Any thread.
+/// The memory shared by the outboxes of all streams. Each outbox may hold a fraction of what is
+/// left, so the more clients stall, the less each of them gets. Thread-safe.
 final class OutboxBudget {
 
     private static final int PARTS = 8;
@@ -17,7 +15,7 @@ final class OutboxBudget {
         this.bytesMax = bytesMax;
     }
 
-    /// @param bytes negative to give back
+    /// @param bytes negative to release
     void take(long bytes) {
         taken.addAndGet(bytes);
     }

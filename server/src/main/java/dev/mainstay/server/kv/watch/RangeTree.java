@@ -8,10 +8,11 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Which of many ranges hold a key: a treap ordered by where ranges begin, each node knowing the
-/// farthest end below it. Equal ranges share a node. One thread at a time.
+/// An interval tree that finds the ranges containing a key. It is a treap ordered by range start,
+/// in which each node knows the highest end in its subtree. Equal ranges share a node. For one
+/// thread at a time.
 ///
-/// Adding, removing and asking cost O(log n), plus what is found; ranges are never empty.
+/// Adding, removing and searching cost O(log n), plus the matches. Ranges must not be empty.
 public final class RangeTree<T> {
 
     private final SplittableRandom priorities = new SplittableRandom(42);
@@ -124,7 +125,7 @@ public final class RangeTree<T> {
         return order != 0 ? order : compareEnds(a.to(), b.to());
     }
 
-    /// No end is the farthest end.
+    /// Compares range ends, where null is the highest.
     private static int compareEnds(@Nullable Key a, @Nullable Key b) {
         if (a == null || b == null) {
             return (a == null ? 1 : 0) - (b == null ? 1 : 0);

@@ -12,24 +12,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What gRPC may hold for all streams together. It copies a response into native memory when it is
-/// given, and keeps it until the client takes it, however long that is.
+/// Limits the bytes that gRPC buffers for all watch streams together. gRPC copies each response
+/// into native memory, and keeps it until the client reads it.
 ///
-/// A stream that finds no room waits for its turn. A client that takes nothing for long while
-/// others wait loses its connection, and may go on where it was. What is small has room of its own,
-/// so that a few bytes do not wait behind megabytes.
+/// A stream that finds no room waits for its turn. A client that reads nothing for long while
+/// others wait is disconnected, and can resume from its last revision. Small responses have their
+/// own budget, so that they do not wait behind large ones.
 ///
 /// Event loop only.
 final class TransportBudget {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransportBudget.class);
 
-    /// Bytes a second: no client that reads is slower.
+    /// The lowest read rate expected of a client, in bytes per second.
     private static final long SLOWEST = 128 << 10;
 
     private static final long SMALL_BYTES_MAX = 64 << 10;
 
-    /// The least that gRPC takes for a response.
+    /// The least memory that gRPC allocates for a response.
     private static final long BYTES_MIN = 4 << 10;
 
     private final Lane small;
@@ -38,7 +38,7 @@ final class TransportBudget {
     private final Executor eventLoop;
     private boolean isWakeDue;
 
-    /// @param patience with a client that takes nothing while others wait
+    /// @param patience how long a client may read nothing while others wait
     TransportBudget(long bytesMax, Duration patience, Executor eventLoop) {
         this.patience = patience;
         this.eventLoop = eventLoop;
@@ -46,38 +46,39 @@ final class TransportBudget {
         large = new Lane(bytesMax - bytesMax / 4);
     }
 
-    /// False if there is none; then `sender` is told to send when it is its turn.
+    /// Reserves bytes for `sender`. Returns false if there is no room; `sender` is then called when
+    /// it is its turn.
     boolean take(WatchSender sender, long bytes) {
         var lane = bytes > SMALL_BYTES_MAX ? large : small;
         return lane.take(sender, Math.max(bytes, BYTES_MIN));
     }
 
-    /// `sender`'s client has taken a part of what it was given.
+    /// Extends the deadline of `sender`, whose client has read part of its data.
     void renew(WatchSender sender) {
         small.renew(sender);
         large.renew(sender);
     }
 
-    /// What `sender` took has left, or never will.
-    void giveBack(WatchSender sender) {
-        small.giveBack(sender);
-        large.giveBack(sender);
+    /// Releases the reservation of `sender`, whose data was sent or discarded.
+    void release(WatchSender sender) {
+        small.release(sender);
+        large.release(sender);
     }
 
-    /// `sender` does not wait any more.
+    /// Removes `sender` from the queue.
     void forget(WatchSender sender) {
         small.waiting.remove(sender);
         large.waiting.remove(sender);
     }
 
-    /// Lets those that wait send, as far as there is room. Not from within a sender's work.
+    /// Lets waiting senders send, as far as there is room. A nested call does nothing.
     void wake() {
         small.wake();
         large.wake();
     }
 
-    /// After a client has gone: gRPC lets go of what it holds for a connection when it has told all
-    /// streams of its end.
+    /// Wakes the senders shortly after a client has gone. gRPC frees a connection's buffers only
+    /// after it has notified all its streams.
     void wakeSoon() {
         if (!isWakeDue) {
             isWakeDue = true;
@@ -89,7 +90,9 @@ final class TransportBudget {
         }
     }
 
-    /// @param until its client has so long to take it (`System.nanoTime`)
+    /// A reservation.
+    ///
+    /// @param until the deadline for the client to read it (`System.nanoTime`)
     private record Held(long bytes, long until) {}
 
     private Held held(long bytes) {
@@ -112,7 +115,8 @@ final class TransportBudget {
             this.bytesMax = bytesMax;
         }
 
-        /// The last one may take more than is left: a response of any size gets its turn.
+        /// Reserves bytes. The last reservation may exceed the limit, so that a response of any
+        /// size gets its turn.
         boolean take(WatchSender sender, long bytes) {
             boolean isItsTurn = waiting.isEmpty() || sender.equals(next);
             if (!isItsTurn || taken >= bytesMax) {
@@ -131,7 +135,7 @@ final class TransportBudget {
             holders.computeIfPresent(sender, (_, held) -> held(held.bytes()));
         }
 
-        void giveBack(WatchSender sender) {
+        void release(WatchSender sender) {
             var held = holders.remove(sender);
             if (held != null) {
                 taken -= held.bytes();
@@ -177,7 +181,7 @@ final class TransportBudget {
                 }
             });
             for (var sender : stalled) {
-                giveBack(sender);
+                release(sender);
                 sender.endStalled();
             }
             if (!stalled.isEmpty()) {

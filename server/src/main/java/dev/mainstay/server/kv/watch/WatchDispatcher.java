@@ -18,12 +18,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// The one thread that walks what is new in the feed and hands it to the watches that want it. It
-/// owns all watches and streams; others reach it through [#post].
+/// The thread that reads new revisions from the feed and hands their events to the matching
+/// watches. It owns all watches and streams; other threads reach it through [#post].
 ///
-/// - Synced watches have everything up to [#dispatched] in their outboxes or behind them.
-/// - The inbox is bounded by what fills it: one request per stream, one slice per wave, one relief
-///   per stream.
+/// - Every event of a synced watch up to [#dispatched] is in its outbox or was sent.
+/// - The inbox is bounded by its producers: one request per stream, one slice per catch-up group,
+///   and one [#relieved] call per stream.
 final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
 
     static final String NO_LEADER = "etcdserver: no leader";
@@ -45,17 +45,17 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
     private final WatchIndex synced = new WatchIndex();
     private final CatchUp catchUp;
 
-    /// Null while nobody watches: an open one keeps changes in memory.
+    /// Null while there are no streams, because an open cursor keeps changes in memory.
     private @Nullable FeedCursor cursor;
 
     private long dispatched;
 
-    /// Read by the apply thread, to be left alone while nobody watches.
+    /// Written by the dispatcher. The apply thread reads it to skip needless wake-ups.
     private volatile boolean hasStreams;
 
     private volatile boolean isClosing;
 
-    /// Nobody serves new streams any more; read by the threads that open them.
+    /// Set by the dispatcher when it stops, and read by the threads that open streams.
     private volatile boolean isOver;
 
     WatchDispatcher(Gateway gateway, WatchSettings settings) {
@@ -90,7 +90,7 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
         }
     }
 
-    /// For a stream that may have come too late to be served.
+    /// Ends a new stream if the dispatcher has already stopped.
     void endIfOver(WatchStream stream) {
         if (isOver) {
             stream.sender().end(unavailable(STOPPED));
@@ -133,7 +133,8 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
         }
     }
 
-    /// The feed may be closed when this is over: nothing reads it any more.
+    /// Ends all streams and waits for the catch-up reads, so that the feed can be closed
+    /// afterwards.
     private void stop() {
         isOver = true;
         feed.unsubscribe(this);
@@ -150,7 +151,7 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
     }
 
     private void runInbox() {
-        // Not more than there are now: requests must not keep the feed waiting.
+        // Run only the tasks that are queued now, so that requests cannot starve the feed.
         for (int left = inbox.size(); left > 0; left--) {
             var work = inbox.poll();
             if (work != null) {
@@ -160,7 +161,7 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
     }
 
     private boolean pump() {
-        // Before reading: what is published later may be missing from an empty answer.
+        // Read this first, because an empty batch says nothing about later publications.
         long newest = feed.newest();
         List<RevisionChanges> batch;
         try {
@@ -180,7 +181,8 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
         return !batch.isEmpty();
     }
 
-    /// An installed checkpoint, or a reader slower than the floor: what lies between is gone.
+    /// Skips to the floor, and cancels the watches that would miss events. This happens after a
+    /// checkpoint install, or when compaction overtakes the dispatcher.
     private void skipTo(long floor) {
         for (var watcher : List.copyOf(synced.all())) {
             if (Math.max(watcher.next, dispatched + 1) < floor) {
@@ -226,7 +228,8 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
     @Override
     public void join(Watcher watcher) {
         watcher.state = State.SYNCED;
-        // It may have come further than the dispatcher, and must hear of no progress before that.
+        // The watch may be ahead of the dispatcher, and must get no progress notice for an earlier
+        // revision.
         watcher.progressFrom = Math.max(watcher.progressFrom, watcher.next - 1);
         synced.add(watcher);
     }
@@ -247,7 +250,7 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
     }
 
     void open(WatchStream stream) {
-        if (stream.needsLeader() && gateway.standing().leader() == null) {
+        if (stream.needsLeader() && gateway.status().leader() == null) {
             end(stream, unavailable(NO_LEADER));
             return;
         }
@@ -260,7 +263,7 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
         stream.sender().requestOne();
     }
 
-    /// The client has gone.
+    /// Drops a stream and all its watches.
     void forget(WatchStream stream) {
         stream.isOver = true;
         for (var watcher : List.copyOf(stream.watchers().values())) {
@@ -291,12 +294,12 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
         }
     }
 
-    /// To be answered when all watches of the stream are synced.
+    /// Notes a progress request, to be answered when all watches of the stream are synced.
     void wantProgress(WatchStream stream) {
         wantingProgress.add(stream);
     }
 
-    /// A new watch, from its `next` on.
+    /// Registers a new watch, starting at its `next` revision.
     void add(Watcher watcher) {
         watcher.stream().watchers().put(watcher.id(), watcher);
         if (watcher.next > dispatched) {
@@ -306,7 +309,7 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
         }
     }
 
-    /// A full outbox has room again.
+    /// Resumes a stream's parked watches and its requests, because its outbox has room again.
     void relieved(WatchStream stream) {
         for (var watcher : stream.parked) {
             catchUp.add(watcher);
@@ -330,7 +333,7 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
         toWake.clear();
     }
 
-    /// Forgets a watch, wherever it is.
+    /// Removes a watch, whatever its state.
     void drop(Watcher watcher) {
         if (watcher.state == State.SYNCED) {
             synced.remove(watcher);
@@ -340,8 +343,8 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
         watcher.stream().watchers().remove(watcher.id());
     }
 
-    /// A request is answered when all watches of its stream are synced, and forgotten when there
-    /// are none. The answer queues up behind the events that it speaks of.
+    /// Answers the progress requests of streams whose watches are all synced, and drops those of
+    /// streams without watches.
     private void answerProgressRequests() {
         for (var each = wantingProgress.iterator(); each.hasNext(); ) {
             var stream = each.next();
@@ -350,13 +353,13 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
             }
             each.remove();
             if (!stream.watchers().isEmpty()) {
-                tellProgress(stream, WatchResponses.NO_WATCH);
+                sendProgress(stream, WatchResponses.NO_WATCH);
             }
         }
     }
 
-    /// Behind everything that it speaks of.
-    void tellProgress(WatchStream stream, long id) {
+    /// Queues a progress notice behind all the events that it covers.
+    void sendProgress(WatchStream stream, long id) {
         put(stream, responses.progress(id, dispatched));
     }
 

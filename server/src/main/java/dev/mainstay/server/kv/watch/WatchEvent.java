@@ -9,8 +9,8 @@ import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.Version;
 import org.jspecify.annotations.Nullable;
 
-/// One change of one key, shared by all watches that want it. Its wire forms are built once, on the
-/// event loop; they point at the stored values instead of copying them.
+/// One change of one key, shared by all matching watches. Its protobuf messages are built once, on
+/// the event loop, and refer to the stored values without copying them.
 final class WatchEvent {
 
     /// Roughly what an event costs beside its key and values.
@@ -30,7 +30,7 @@ final class WatchEvent {
         return change.now() != null;
     }
 
-    /// What it keeps in memory: the old value too, whether its watch wants that or not.
+    /// Returns the memory that the event holds, including the old value even if no watch wants it.
     long bytes() {
         return OVERHEAD_BYTES
                 + change.key().length()

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Finds the watches that a change concerns. One thread at a time.
+/// Finds the watches that match a change. For one thread at a time.
 final class WatchIndex {
 
-    /// Receives what one revision holds for one watch, all of it.
+    /// Receives all events of one revision for one watch.
     interface Sink {
         void accept(Watcher watcher, long revision, List<WatchEvent> events);
     }
@@ -55,7 +55,7 @@ final class WatchIndex {
         return all;
     }
 
-    /// Hands each watch what it wants of `revised`, in one piece.
+    /// Passes each matching watch its events of `revised`, in one call.
     void spread(RevisionChanges revised, Sink sink) {
         for (var change : revised.changes()) {
             if (Keyspace.isKv(change.key())) {

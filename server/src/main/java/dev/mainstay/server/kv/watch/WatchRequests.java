@@ -8,7 +8,8 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 
-/// Carries out what clients ask for on their streams, as etcd does. Confined to the dispatcher.
+/// Executes the create, cancel and progress requests of watch streams, as etcd does. Confined to
+/// the dispatcher.
 final class WatchRequests {
 
     private static final String EMPTY_RANGE = "mvcc: watcher range is empty";
@@ -50,7 +51,7 @@ final class WatchRequests {
             return;
         }
         var watcher = new Watcher(stream, id != 0 ? id : stream.pickId(), range, request);
-        // Before the watch is there: no event may come before this answer.
+        // Queue this response before registering the watch, so that no event precedes it.
         dispatcher.put(stream, responses.created(watcher.id(), newest));
         long start = request.getStartRevision();
         if (start < 0) {
@@ -63,7 +64,7 @@ final class WatchRequests {
         dispatcher.add(watcher);
     }
 
-    /// etcd does not answer the cancelling of a watch that it does not know.
+    /// Cancels a watch. Like etcd, it does not respond if the watch is unknown.
     private void cancel(WatchStream stream, long id) {
         var watcher = stream.watchers().get(id);
         if (watcher != null) {
@@ -72,8 +73,8 @@ final class WatchRequests {
         }
     }
 
-    /// Asked now, not taken from what was dispatched: it holds every write that this client saw
-    /// acknowledged on this node.
+    /// Returns the feed's newest revision. Unlike the dispatched revision, it covers every write
+    /// that the client has seen acknowledged on this node.
     private long newest() {
         return Math.max(feed.newest(), dispatcher.dispatched());
     }

@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Builds watch responses the way etcd does. Any thread.
+/// Builds watch responses as etcd does. Thread-safe.
 ///
-/// As in all answers, the term that is shown never goes back: this member's does while its log is
-/// opened anew, and clients would take it for one that was restored from an old disk.
+/// The reported term never decreases. This member's own term can drop while its Raft server
+/// restarts, and clients would take it for a node restored from an old disk.
 final class WatchResponses {
 
     /// The id in answers that belong to no watch.
@@ -39,7 +39,7 @@ final class WatchResponses {
         return response(id, revision).setCanceled(true).build();
     }
 
-    /// etcd leaves the header's revision out of this one.
+    /// Builds the cancellation of a compacted watch. As in etcd, its header has no revision.
     WatchResponse compacted(long id, long floor, String reason) {
         return response(id, 0)
                 .setCanceled(true)
@@ -52,8 +52,8 @@ final class WatchResponses {
         return response(id, revision).build();
     }
 
-    /// A part as one response, or as several of at most about `fragmentBytes` for a watch that
-    /// wants fragments.
+    /// Converts a part to one response, or to fragments of about `fragmentBytes` at most if the
+    /// watch asked for fragments.
     List<WatchResponse> events(Outbox.Part part, long fragmentBytes) {
         var watcher = part.watcher();
         var whole = response(watcher.id(), part.revision());
@@ -89,21 +89,21 @@ final class WatchResponses {
         return fragments;
     }
 
-    /// The highest term so far.
+    /// Records a term, and returns the highest term seen so far.
     long sawTerm(long term) {
         long highest = highestTerm.get();
         return term <= highest ? highest : highestTerm.accumulateAndGet(term, Math::max);
     }
 
     private WatchResponse.Builder response(long id, long revision) {
-        var standing = gateway.standing();
+        var status = gateway.status();
         return WatchResponse.newBuilder()
                 .setHeader(
                         ResponseHeader.newBuilder()
                                 .setClusterId(gateway.clusterId())
-                                .setMemberId(standing.self().number())
+                                .setMemberId(status.self().number())
                                 .setRevision(revision)
-                                .setRaftTerm(sawTerm(standing.term())))
+                                .setRaftTerm(sawTerm(status.term())))
                 .setWatchId(id);
     }
 }

@@ -10,15 +10,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends one stream's outbox as fast as its client reads, and no faster. All sending runs on the
-/// event loop; what is asked for by other threads is passed on to it.
+/// Sends one stream's outbox as fast as its client reads. All sending runs on the event loop, and
+/// calls from other threads are handed to it.
 final class WatchSender {
 
     private static final Logger LOG = LoggerFactory.getLogger(WatchSender.class);
 
     private final ServerCallStreamObserver<WatchResponse> wire;
     private final Runnable hangUp;
-    private final TransportBudget room;
+    private final TransportBudget budget;
     private final Outbox outbox;
     private final WatchResponses builder;
     private final long fragmentBytes;
@@ -26,19 +26,19 @@ final class WatchSender {
     private final Runnable onRelief;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
-    /// What is left of the part that is being sent. Event loop.
+    /// The remaining fragments of the item being sent. Event loop only.
     private final ArrayDeque<WatchResponse> responses = new ArrayDeque<>();
 
     /// Event loop.
     private boolean isOver;
 
-    /// @param wire ready only when it has sent all that it was given
-    /// @param hangUp ends the client's connection, if it has one of its own
-    /// @param onRelief runs when an outbox that was too full has room again
+    /// @param wire must report ready only when its buffer is empty
+    /// @param hangUp closes the client's connection, if it has its own
+    /// @param onRelief runs when a full outbox has room again
     WatchSender(
             ServerCallStreamObserver<WatchResponse> wire,
             Runnable hangUp,
-            TransportBudget room,
+            TransportBudget budget,
             Outbox outbox,
             WatchResponses builder,
             WatchSettings settings,
@@ -46,7 +46,7 @@ final class WatchSender {
             Runnable onRelief) {
         this.wire = wire;
         this.hangUp = hangUp;
-        this.room = room;
+        this.budget = budget;
         this.outbox = outbox;
         this.builder = builder;
         this.eventLoop = eventLoop;
@@ -65,7 +65,7 @@ final class WatchSender {
         onEventLoop(() -> wire.request(1));
     }
 
-    /// Ends the stream; what waits is not sent any more.
+    /// Ends the stream, and discards what is queued.
     void end(Status status) {
         onEventLoop(() -> {
             if (!isOver) {
@@ -75,46 +75,46 @@ final class WatchSender {
         });
     }
 
-    /// The client went away.
+    /// Releases everything, because the client has gone.
     void abandon() {
         onEventLoop(() -> {
             forget();
-            room.giveBack(this);
-            room.wakeSoon();
+            budget.release(this);
+            budget.wakeSoon();
         });
     }
 
-    /// Others wait for the room of what this client does not take. On the event loop.
+    /// Disconnects a client that does not read while others wait for memory. Event loop only.
     void endStalled() {
         end(Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: the client does not read"));
-        // What was given to gRPC before goes with the connection only.
+        // Only closing the connection frees what gRPC has already buffered.
         hangUp.run();
     }
 
-    /// On the event loop.
+    /// Sends as much as the client and the budget allow. Event loop only.
     void send() {
-        // Before looking: what is put after the look asks for another run.
+        // Clear the flag first, so that an item added after the last check schedules another run.
         isScheduled.set(false);
         while (!isOver && wire.isReady() && (hasRest() || takesNext())) {
-            give(responses.remove());
+            write(responses.remove());
         }
         if (outbox.isRelieved()) {
             onRelief.run();
         }
-        room.wake();
+        budget.wake();
     }
 
     private boolean hasRest() {
         if (responses.isEmpty()) {
             return false;
         }
-        room.renew(this);
+        budget.renew(this);
         return true;
     }
 
     private boolean takesNext() {
-        room.giveBack(this);
-        switch (outbox.take(bytes -> room.take(this, bytes))) {
+        budget.release(this);
+        switch (outbox.take(bytes -> budget.take(this, bytes))) {
             case null -> {}
             case Outbox.Notice(var response) -> responses.add(response);
             case Outbox.Part part -> responses.addAll(builder.events(part, fragmentBytes));
@@ -122,12 +122,12 @@ final class WatchSender {
         return !responses.isEmpty();
     }
 
-    private void give(WatchResponse response) {
+    private void write(WatchResponse response) {
         try {
             wire.onNext(response);
         } catch (OutOfMemoryError e) {
-            // Native memory: that of the heap is not seen here, the process ends by it. gRPC has
-            // ended the stream.
+            // This is native memory; heap exhaustion exits the process. gRPC has already ended the
+            // stream.
             LOG.warn("a watch was ended, as its events could not be sent: {}", e.getMessage());
             forget();
         }
@@ -136,7 +136,7 @@ final class WatchSender {
     private void forget() {
         isOver = true;
         responses.clear();
-        room.forget(this);
+        budget.forget(this);
         outbox.close();
     }
 

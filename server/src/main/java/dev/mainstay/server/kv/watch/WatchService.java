@@ -34,7 +34,7 @@ public final class WatchService implements BindableService, AutoCloseable {
     private final WatchSettings settings;
     private final WatchDispatcher dispatcher;
     private final Consumer<Attributes> hangUp;
-    private final OutboxBudget room;
+    private final OutboxBudget budget;
     private final TransportBudget wireRoom;
 
     /// @param hangUp ends the connection of a call with these attributes, if it has one
@@ -42,7 +42,7 @@ public final class WatchService implements BindableService, AutoCloseable {
         this.gateway = gateway;
         this.settings = settings;
         this.hangUp = hangUp;
-        room = new OutboxBudget(settings.allStreamsBytesMax());
+        budget = new OutboxBudget(settings.allStreamsBytesMax());
         wireRoom =
                 new TransportBudget(
                         settings.wireBytesMax(), settings.patience(), gateway.eventLoop());
@@ -52,7 +52,7 @@ public final class WatchService implements BindableService, AutoCloseable {
 
     @Override
     public ServerServiceDefinition bindService() {
-        return ServerInterceptors.intercept(new Calls(), new OfTheCall());
+        return ServerInterceptors.intercept(new Calls(), new CallContext());
     }
 
     /// Ends all streams.
@@ -62,14 +62,14 @@ public final class WatchService implements BindableService, AutoCloseable {
     }
 
     private StreamObserver<WatchRequest> open(ServerCallStreamObserver<WatchResponse> wire) {
-        var outbox = new Outbox(room, settings.streamBytesMax(), settings.responseBytesMax());
+        var outbox = new Outbox(budget, settings.streamBytesMax(), settings.responseBytesMax());
         var call = new Call(wire, outbox);
         wire.disableAutoRequest();
-        // Ready means: everything has left.
+        // Report ready only when the buffer is empty.
         wire.setOnReadyThreshold(1);
         wire.setOnReadyHandler(call.sender::wake);
         wire.setOnCancelHandler(call::abandon);
-        // A call that was closed on this side, as its message was refused, is not cancelled.
+        // A call that the server closed, as after a refused message, gets no cancel event.
         wire.setOnCloseHandler(call::abandon);
         dispatcher.post(() -> dispatcher.open(call.stream));
         dispatcher.endIfOver(call.stream);
@@ -126,8 +126,8 @@ public final class WatchService implements BindableService, AutoCloseable {
         }
     }
 
-    /// Passes on what only the call knows.
-    private final class OfTheCall implements ServerInterceptor {
+    /// Passes the call's `hasleader` flag and a way to close its connection to the service.
+    private final class CallContext implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {

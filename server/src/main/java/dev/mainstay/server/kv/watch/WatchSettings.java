@@ -2,20 +2,20 @@ package dev.mainstay.server.kv.watch;
 
 import java.time.Duration;
 
-/// How watches are served.
+/// The limits and intervals of watches.
 ///
-/// @param progressInterval a watch with `progress_notify` that had no events for so long (and up to
-///   a tenth more) hears how far it is
-/// @param electionTick a stream with `hasleader` ends when no leader was known for three of these
-/// @param streamBytesMax how much a stream that is not read may hold back before its watches are
-///   caught up from the store instead
-/// @param allStreamsBytesMax how much all streams together may hold back
-/// @param wireBytesMax how much gRPC may hold for all streams: what was sent and not taken yet
-/// @param patience with a client that takes nothing while others wait for its part of that, beside
-///   the time that a slow one needs for it; then its connection is closed, with all its calls
+/// @param progressInterval a watch with `progress_notify` gets a progress notice after this long
+///   without events, plus up to a tenth
+/// @param electionTick a stream with `hasleader` ends after three of these without a leader
+/// @param streamBytesMax how much an unread stream may queue before its watches are parked, to
+///   catch up later from the store
+/// @param allStreamsBytesMax how much all streams together may queue
+/// @param wireBytesMax how much gRPC may buffer for all streams together
+/// @param patience how long a client may read nothing while others wait for gRPC's buffers, beyond
+///   the time that a slow client needs; then its connection is closed
 /// @param responseBytesMax several revisions share a response up to this size
-/// @param fragmentBytes the size that a watch with `fragment` wants no response to pass
-/// @param catchUpsMax how many storage threads may read for watches that are behind
+/// @param fragmentBytes the largest response for a watch with `fragment`
+/// @param catchUpsMax how many storage threads may read for lagging watches
 public record WatchSettings(
         Duration progressInterval,
         Duration electionTick,

@@ -6,7 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// What the dispatcher knows of one client stream. Confined to the dispatcher, but for the outbox
+/// The dispatcher's state for one client stream. Confined to the dispatcher, except for the outbox
 /// and the sender.
 final class WatchStream {
 
@@ -15,10 +15,10 @@ final class WatchStream {
     private final boolean needsLeader;
     private final Map<Long, Watcher> watchers = new HashMap<>();
 
-    /// Watches that this stream had no room for.
+    /// The watches whose events did not fit into the outbox.
     final Set<Watcher> parked = new LinkedHashSet<>();
 
-    /// The client's next request was not asked for, because the outbox is too full.
+    /// Whether reading the client's requests is paused, because the outbox is too full.
     boolean isHeld;
 
     boolean isOver;
@@ -56,7 +56,7 @@ final class WatchStream {
         return watchers.containsKey(id);
     }
 
-    /// The smallest id from 0 on that was not given out on this stream and is free.
+    /// Returns the next unused watch id of this stream, counting from 0.
     long pickId() {
         while (watchers.containsKey(nextId)) {
             nextId++;
@@ -64,8 +64,7 @@ final class WatchStream {
         return nextId++;
     }
 
-    /// Whether every watch has, in the outbox or behind it, all that it wants up to `revision`, and
-    /// may hear of it.
+    /// Returns whether every watch is synced and may be sent a progress notice for `revision`.
     boolean isCompleteUpTo(long revision) {
         for (var watcher : watchers.values()) {
             if (watcher.state != Watcher.State.SYNCED || revision < watcher.progressFrom) {

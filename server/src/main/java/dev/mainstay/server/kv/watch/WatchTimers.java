@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// What happens to streams as time passes: progress is told, and those that need a leader end
-/// without one. Confined to the dispatcher.
+/// The periodic work of the dispatcher: it sends progress notices, and ends streams that require a
+/// leader when there is none. Confined to the dispatcher.
 final class WatchTimers {
 
     private static final int TICKS_WITHOUT_LEADER = 3;
@@ -33,12 +33,12 @@ final class WatchTimers {
                         Math.min(progressNanos / 10, leaderNanos), TICK_NANOS_MIN, TICK_NANOS_MAX);
     }
 
-    /// Until something may be due.
+    /// Returns the time until the next tick.
     long nanosLeft(long now) {
         return Math.max(1, tickAt - now);
     }
 
-    /// When a stream's progress is due next: spread, so that not all are at once.
+    /// Returns when a stream's next progress notice is due, with jitter to spread the streams out.
     long nextProgress(long now) {
         return now + progressNanos + ThreadLocalRandom.current().nextLong(progressNanos / 10 + 1);
     }
@@ -51,17 +51,18 @@ final class WatchTimers {
         for (var stream : streams) {
             if (now - stream.progressAt >= 0) {
                 stream.progressAt = nextProgress(now);
-                tellProgress(stream);
+                sendProgress(stream);
             }
         }
         if (now - leaderTickAt >= 0) {
             leaderTickAt = now + leaderNanos;
-            lookForLeader(streams);
+            checkLeader(streams);
         }
     }
 
-    /// A client that does not read gets none: it would have to be kept for it.
-    private void tellProgress(WatchStream stream) {
+    /// Sends progress notices to idle watches. A stream with a full outbox gets none, since they
+    /// would only pile up.
+    private void sendProgress(WatchStream stream) {
         long revision = dispatcher.dispatched();
         for (var watcher : stream.watchers().values()) {
             if (watcher.wantsProgress()
@@ -69,16 +70,16 @@ final class WatchTimers {
                     && watcher.state == State.SYNCED
                     && revision >= watcher.progressFrom
                     && !stream.outbox().isFull()) {
-                dispatcher.tellProgress(stream, watcher.id());
+                dispatcher.sendProgress(stream, watcher.id());
             }
             watcher.wasBusy = false;
         }
     }
 
-    private void lookForLeader(Collection<WatchStream> streams) {
-        var standing = gateway.standing();
-        dispatcher.responses().sawTerm(standing.term());
-        boolean isLed = standing.leader() != null;
+    private void checkLeader(Collection<WatchStream> streams) {
+        var status = gateway.status();
+        dispatcher.responses().sawTerm(status.term());
+        boolean isLed = status.leader() != null;
         ticksWithoutLeader = isLed ? 0 : ticksWithoutLeader + 1;
         if (ticksWithoutLeader < TICKS_WITHOUT_LEADER) {
             return;

@@ -8,19 +8,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One watch of one stream. Confined to the dispatcher, except that [#gather] belongs to whoever
-/// walks the index that the watch is in: the dispatcher, or the wave that catches it up.
+/// One watch of one stream. Confined to the dispatcher, except that [#gather] is called by the
+/// owner of the watch's index, which is the dispatcher or a [CatchUpGroup].
 ///
-/// Always true: everything before [#next] that it wants is in its stream's outbox or was sent, and
-/// nothing from there on is.
+/// Invariant: while the watch is not synced, its events before revision [#next] are in the outbox
+/// or were sent, and no later one is. A synced watch has all its events up to the dispatched
+/// revision.
 final class Watcher {
 
     enum State {
-        /// In the dispatcher's index: what it dispatches, this watch gets.
+        /// The watch is in the dispatcher's index, and gets events as they are dispatched.
         SYNCED,
-        /// Waits for a wave, or is in one.
+        /// The watch is in a catch-up group, or waits for one.
         BEHIND,
-        /// Its stream has no room; waits until the client has read.
+        /// The stream's outbox is full, and the watch waits until the client reads.
         PARKED,
         /// Canceled, or its stream is gone.
         GONE
@@ -39,14 +40,14 @@ final class Watcher {
     State state = State.BEHIND;
     long next;
 
-    /// No progress below this revision is told: of a watch that starts in the future the client
-    /// must hear nothing before.
+    /// The lowest revision that a progress notice may report. A watch that starts in the future
+    /// must get none before its start.
     long progressFrom;
 
-    /// Whether there were events since the last time that progress was due.
+    /// Whether the watch had events since the last progress interval.
     boolean wasBusy;
 
-    /// Guarded by the outbox of the stream: the newest part of this watch that still waits there.
+    /// This watch's newest part in the outbox. Guarded by the outbox's lock.
     Outbox.@Nullable Part lastPart;
 
     private List<WatchEvent> gathered = new ArrayList<>(1);
@@ -95,7 +96,7 @@ final class Watcher {
         return wantsFragments;
     }
 
-    /// Keeps the event if the watch wants it; true if it is the revision's first.
+    /// Collects the event if the watch wants it. Returns true for the first event of a revision.
     boolean gather(WatchEvent event, long revision) {
         if (revision < next || !(event.isPut() ? wantsPuts : wantsDeletes)) {
             return false;

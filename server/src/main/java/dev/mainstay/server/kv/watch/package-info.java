@@ -1,9 +1,10 @@
-/// etcd's Watch service: any number of watches over one walk of the feed.
+/// etcd's Watch service, which serves any number of watches from one pass over the feed. Start at
+/// [WatchService] and [WatchDispatcher].
 ///
-/// Threads: one dispatcher thread walks what is new and owns all bookkeeping ([WatchDispatcher]);
-/// what lies further back is read on the storage threads ([CatchUpGroup]); answers leave from the
-/// event loop, one sender per stream ([WatchStream]). The apply thread only wakes the dispatcher,
-/// and nothing here may make it wait.
+/// One dispatcher thread reads new revisions and owns all bookkeeping. Older revisions are read on
+/// the storage threads ([CatchUpGroup]). Responses are sent from the event loop, by one
+/// [WatchSender] per stream. The apply thread only wakes the dispatcher, and nothing here may make
+/// it wait.
 @NullMarked
 package dev.mainstay.server.kv.watch;
 

@@ -135,7 +135,7 @@ public final class AsyncCommitTracker implements AutoCloseable {
     /// one thread, which may block.
     public void runUpkeep() {
         try {
-            if (gateway.standing().leader() != null) {
+            if (gateway.status().leader() != null) {
                 resolveInDoubt();
                 recordLost();
             }

@@ -120,7 +120,7 @@ public final class GatewayStore implements ReplicatedStore {
 
     @Override
     public @Nullable ReadView exportedElsewhere(String name) {
-        var self = gateway.standing().self();
+        var self = gateway.status().self();
         for (var member : gateway.membership().members()) {
             var view = member.id().equals(self) ? null : link.exported(member, name, IMPORT_MILLIS);
             if (view != null) {
@@ -138,7 +138,7 @@ public final class GatewayStore implements ReplicatedStore {
 
     @Override
     public void tryCatchUp() {
-        if (gateway.standing().leader() == null) {
+        if (gateway.status().leader() == null) {
             return;
         }
         try {
@@ -227,7 +227,7 @@ public final class GatewayStore implements ReplicatedStore {
     /// host after the other, and a starting node must not keep them from the hosts that serve.
     public void admit() {
         if (gateway.isStarting()
-                && !gateway.standing().isLeader()
+                && !gateway.status().isLeader()
                 && gateway.membership().voters().size() != 1) {
             awaitStart(System.nanoTime() + ADMISSION_NANOS);
         }
@@ -250,8 +250,8 @@ public final class GatewayStore implements ReplicatedStore {
     }
 
     @Override
-    public boolean hasLasted(byte[] key, long revision) {
-        return gateway.store().hasLasted(key, revision);
+    public boolean hasExistedSince(byte[] key, long revision) {
+        return gateway.store().hasExistedSince(key, revision);
     }
 
     @Override
@@ -265,7 +265,7 @@ public final class GatewayStore implements ReplicatedStore {
     public long newId() {
         long deadline = deadline();
         for (var id = gateway.newId(); ; id = gateway.newId()) {
-            if (id.isMadeByNode()) {
+            if (id.isNodeGenerated()) {
                 return id.low();
             }
             if (deadline - System.nanoTime() < 0) {
@@ -348,9 +348,9 @@ public final class GatewayStore implements ReplicatedStore {
             if (term() != 0) {
                 throw new LockOwner.LostException();
             }
-            var standing = gateway.standing();
-            var leader = standing.leader();
-            if (leader != null && !leader.equals(standing.self())) {
+            var status = gateway.status();
+            var leader = status.leader();
+            if (leader != null && !leader.equals(status.self())) {
                 var member = gateway.membership().find(leader);
                 if (member.isPresent()) {
                     return member.get();
@@ -376,9 +376,9 @@ public final class GatewayStore implements ReplicatedStore {
 
     @Override
     public void catchUp() {
-        var committed = gateway.standing().committed();
+        var committed = gateway.status().committed();
         long began = System.nanoTime();
-        while (gateway.standing().applied().compareTo(committed) < 0) {
+        while (gateway.status().applied().compareTo(committed) < 0) {
             PollBackoff.pause(began);
         }
     }

@@ -72,7 +72,7 @@ final class LeaderViews {
     }
 
     private String leaderAddress() {
-        var id = gateway.standing().leader();
+        var id = gateway.status().leader();
         return id == null
                 ? "not known"
                 : gateway.membership().find(id).map(Member::sqlAddress).orElse(id.name());

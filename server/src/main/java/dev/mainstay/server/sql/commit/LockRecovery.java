@@ -34,7 +34,7 @@ final class LockRecovery {
     }
 
     LeaderLink.NodeStatus nodeStatus() {
-        var now = gateway.standing();
+        var now = gateway.status();
         return new LeaderLink.NodeStatus(
                 now.leader(),
                 now.term(),
@@ -48,7 +48,7 @@ final class LockRecovery {
         if (!formats.allows(Feature.FENCED_LOCKS)) {
             return;
         }
-        var self = gateway.standing().self();
+        var self = gateway.status().self();
         long timeoutMillis =
                 gateway.offer().isSwitchoverTo(term) ? SWITCHOVER_MILLIS : FAILOVER_MILLIS;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -74,7 +74,7 @@ final class LockRecovery {
     void awaitTerm(long term) {
         long began = System.nanoTime();
         while (System.nanoTime() - began < TimeUnit.MILLISECONDS.toNanos(RECLAIM_MILLIS)) {
-            var now = gateway.standing();
+            var now = gateway.status();
             if (now.term() > term || (now.term() == term && now.leader() != null)) {
                 break;
             }
@@ -85,7 +85,7 @@ final class LockRecovery {
 
     /// Asks the leader which sessions a session waits for.
     List<Integer> blockers(int session) {
-        var id = gateway.standing().leader();
+        var id = gateway.status().leader();
         var leader = id == null ? null : gateway.membership().find(id).orElse(null);
         return leader == null || !formats.allows(Feature.FENCED_LOCKS)
                 ? List.of()

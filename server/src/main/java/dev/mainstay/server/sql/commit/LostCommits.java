@@ -33,7 +33,7 @@ public final class LostCommits {
     static List<Part> parts(Gateway gateway, List<AsyncCommitTracker.Pending> lost) {
         var parts = new ArrayList<Part>();
         var commits = new ArrayList<AsyncCommitTracker.Pending>();
-        var head = gateway.standing().self().name() + SEPARATOR + micros() + "\n";
+        var head = gateway.status().self().name() + SEPARATOR + micros() + "\n";
         var text = new StringBuilder(head);
         for (var pending : lost) {
             var line =

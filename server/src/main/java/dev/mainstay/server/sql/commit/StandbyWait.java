@@ -72,10 +72,10 @@ final class StandbyWait {
     }
 
     private static MemberProgress localProgress(Gateway gateway) {
-        var standing = gateway.standing();
+        var status = gateway.status();
         return new MemberProgress(
-                Math.min(standing.flushed().value(), standing.committed().value()),
-                standing.applied().value());
+                Math.min(status.flushed().value(), status.committed().value()),
+                status.applied().value());
     }
 
     /// See [dev.mainstay.sql.txn.ReplicatedStore#awaitCopies].
@@ -107,7 +107,7 @@ final class StandbyWait {
             long have = voters.stream().filter(voter -> has(voter, index, true)).count();
             return have > voters.size() / 2;
         }
-        var leader = gateway.standing().leader();
+        var leader = gateway.status().leader();
         // A member without a vote may be named, too.
         var named =
                 membership.members().stream()
@@ -147,7 +147,7 @@ final class StandbyWait {
     /// Returns whether a member is known to have reached `index`; if not, asks it in the
     /// background.
     private boolean has(Member member, long index, boolean isApplied) {
-        if (member.id().equals(gateway.standing().self())) {
+        if (member.id().equals(gateway.status().self())) {
             var own = localProgress(gateway);
             return (isApplied ? own.applied() : own.flushed()) >= index;
         }

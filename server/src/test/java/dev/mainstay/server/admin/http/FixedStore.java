@@ -2,7 +2,7 @@ package dev.mainstay.server.admin.http;
 
 import dev.mainstay.statemachine.Digest;
 import dev.mainstay.statemachine.Store;
-import dev.mainstay.statemachine.command.Result;
+import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -63,7 +63,7 @@ final class FixedStore implements Store {
     public void close() {}
 
     @Override
-    public List<Result> apply(
+    public List<CommandResult> apply(
             long index,
             long term,
             long leaderMicros,

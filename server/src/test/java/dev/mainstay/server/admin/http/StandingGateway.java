@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class StandingGateway implements Gateway, Members {
 
     private final List<Member> voters;
-    private volatile MemberStatus standing;
+    private volatile MemberStatus status;
     private volatile boolean isCutOff;
     private volatile boolean isDeviant;
     private volatile boolean isStarting;
@@ -35,12 +35,12 @@ public final class StandingGateway implements Gateway, Members {
 
     public StandingGateway(List<Member> voters, MemberId self) {
         this.voters = List.copyOf(voters);
-        this.standing = standing(self, Role.FOLLOWER, false, null, 9);
+        this.status = standing(self, Role.FOLLOWER, false, null, 9);
     }
 
     /// @param committed log index; the store stays at 9, so more than 9 is a lag
     public void become(Role role, boolean isReady, @Nullable MemberId leader, long committed) {
-        standing = standing(standing.self(), role, isReady, leader, committed);
+        status = standing(status.self(), role, isReady, leader, committed);
     }
 
     private static MemberStatus standing(
@@ -50,8 +50,8 @@ public final class StandingGateway implements Gateway, Members {
     }
 
     @Override
-    public MemberStatus standing() {
-        return standing;
+    public MemberStatus status() {
+        return status;
     }
 
     @Override
@@ -107,8 +107,8 @@ public final class StandingGateway implements Gateway, Members {
     public List<MemberReport> collectReports(Duration timeout) {
         var reports = new ArrayList<MemberReport>();
         for (var voter : voters) {
-            boolean isSelf = voter.id().equals(standing.self());
-            var role = isSelf ? RoleNames.of(standing.role()) : "down";
+            boolean isSelf = voter.id().equals(status.self());
+            var role = isSelf ? RoleNames.of(status.role()) : "down";
             reports.add(new MemberReport(voter, role, 3, 9, 0, "1", false));
         }
         return reports;

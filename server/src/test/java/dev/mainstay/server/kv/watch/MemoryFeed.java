@@ -133,7 +133,7 @@ final class MemoryFeed implements Feed {
         @Override
         public List<RevisionChanges> next(long bytesMax) throws CompactedException {
             synchronized (MemoryFeed.this) {
-                if (isBroken && !isNear()) {
+                if (isBroken && !isInMemory()) {
                     throw new IllegalStateException("the disk is broken");
                 }
                 if (at < floor) {
@@ -154,14 +154,14 @@ final class MemoryFeed implements Feed {
         }
 
         @Override
-        public boolean isNear() {
+        public boolean isInMemory() {
             synchronized (MemoryFeed.this) {
                 return at > newest() - nearRevisions;
             }
         }
 
         @Override
-        public long at() {
+        public long nextRevision() {
             return at;
         }
 

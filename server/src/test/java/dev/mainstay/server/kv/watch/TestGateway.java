@@ -58,7 +58,7 @@ public final class TestGateway implements Gateway, AutoCloseable {
     }
 
     @Override
-    public MemberStatus standing() {
+    public MemberStatus status() {
         var none = LogIndex.NONE;
         return new MemberStatus(
                 SELF, Role.FOLLOWER, term, false, hasLeader ? SELF : null, none, none, none, none);

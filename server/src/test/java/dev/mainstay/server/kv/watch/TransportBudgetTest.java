@@ -38,7 +38,7 @@ class TransportBudgetTest {
 
     private final TestGateway gateway = new TestGateway(new MemoryFeed());
 
-    private TransportBudget room = room(Duration.ofHours(1));
+    private TransportBudget budget = room(Duration.ofHours(1));
 
     /// For two large responses and many small ones.
     private TransportBudget room(Duration patience) {
@@ -85,7 +85,7 @@ class TransportBudgetTest {
 
     @Test
     void whoReadsNothing_isCutOff_whenOthersWait() throws InterruptedException {
-        room = room(PATIENCE);
+        budget = room(PATIENCE);
         var clients = clients(2);
         clients.forEach(client -> client.hears(LARGE));
         clients.forEach(Client::reads);
@@ -127,7 +127,7 @@ class TransportBudgetTest {
                 new WatchSender(
                         wire,
                         this::hangUp,
-                        room,
+                        budget,
                         outbox,
                         new WatchResponses(gateway),
                         WatchRig.QUICK,

@@ -18,7 +18,7 @@ class WatchDispatcherTest {
 
     private static final Key KEY = Keyspace.kv(new byte[] {'a'});
 
-    private final OutboxBudget room = new OutboxBudget(16 << 10);
+    private final OutboxBudget budget = new OutboxBudget(16 << 10);
 
     /// A storage thread that catches a watch up may read what the dispatcher has not seen yet.
     @Test
@@ -86,13 +86,13 @@ class WatchDispatcherTest {
                 assertThat(revision).as("stream %s", i).isGreaterThan(2);
             }
             // An empty outbox takes anything, here 98 bytes.
-            assertThat(room.taken()).isLessThan((16 << 10) + 50 * 98);
+            assertThat(budget.taken()).isLessThan((16 << 10) + 50 * 98);
 
             for (var outbox : outboxes) {
                 while (outbox.take(_ -> true) != null) {}
                 assertThat(outbox.isRelieved()).isTrue();
             }
-            assertThat(room.taken()).isZero();
+            assertThat(budget.taken()).isZero();
         }
     }
 
@@ -106,7 +106,7 @@ class WatchDispatcherTest {
             stream.outbox().offer(watcher, 3, List.of(event(300)));
 
             assertThat(stream.outbox().take(_ -> true)).isNull();
-            assertThat(room.taken()).isZero();
+            assertThat(budget.taken()).isZero();
         }
     }
 
@@ -120,7 +120,7 @@ class WatchDispatcherTest {
     }
 
     private WatchStream stream(TestGateway gateway, WatchDispatcher dispatcher) {
-        var outbox = new Outbox(room, 1024, 1024);
+        var outbox = new Outbox(budget, 1024, 1024);
         var sender =
                 new WatchSender(
                         new FakeWire(),

@@ -26,12 +26,12 @@ class LeaderWaitTest {
 
     private final LeaderWait leaderWait =
             new LeaderWait(
-                    this::standing,
+                    this::status,
                     () -> silentMillis,
                     Duration.ofSeconds(1),
                     () -> nanoTime += step);
 
-    private MemberStatus standing() {
+    private MemberStatus status() {
         var at = new LogIndex(1);
         var leader = ++looks >= ledFrom ? OTHER : null;
         return new MemberStatus(SELF, Role.FOLLOWER, 1, false, leader, at, at, at, at);

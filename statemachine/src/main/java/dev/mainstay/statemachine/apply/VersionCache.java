@@ -15,15 +15,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The newest versions of keys, those used last in memory. Apply thread.
+/// Caches the newest versions of recently used keys. Apply thread only.
 ///
 /// Every write reads the version that it supersedes, and reading it from the store costs about as
-/// much as writing the new one. Nothing but the transition writes these rows, so what is here is
-/// what is stored: a write is taken in when its batch is written, and forgotten if it was not.
-final class NewestVersions {
+/// much as the write. Only [Transition] writes these rows, so the cache always matches the store: a
+/// write enters the cache after its batch is written, and is dropped if the batch fails.
+final class VersionCache {
 
     private static final long BYTES_MAX = 8 << 20;
-    // Larger ones cost more to keep than to read.
+    // Larger values cost more to cache than to read.
     private static final int VALUE_BYTES_MAX = 4 << 10;
     private static final long OVERHEAD = 160;
 
@@ -32,24 +32,23 @@ final class NewestVersions {
     private final StateReader stored;
     private final List<Written> written = new ArrayList<>();
 
-    /// Versions are kept in two generations. This one has what was used since it was begun, and it
-    /// counts if a key is in both. A list in order of use would cost more than it saves: each use
-    /// would change its neighbours in the list too.
+    /// The newer of two generations, which wins if a key is in both. An LRU list would cost more
+    /// than it saves, since each access would also update the neighbours in the list.
     private Map<Key, Version> newer = new LinkedHashMap<>();
 
     private Map<Key, Version> older = new LinkedHashMap<>();
 
-    /// Of [#newer].
+    /// The size of [#newer].
     private long bytes;
 
-    /// Keys that the entry under way names and the store does not have.
+    /// Keys that the current entry names and that the store does not have.
     private final Set<Key> absent = new HashSet<>();
 
-    NewestVersions(StateReader stored) {
+    VersionCache(StateReader stored) {
         this.stored = stored;
     }
 
-    /// What is stored, without what the entry under way has written.
+    /// Returns the stored version, ignoring the writes of the current entry.
     @Nullable Version get(Key key) {
         var known = newer.get(key);
         if (known != null) {
@@ -60,19 +59,19 @@ final class NewestVersions {
             version = stored.get(key);
         }
         if (version != null) {
-            keep(key, version);
+            cache(key, version);
         }
         return version;
     }
 
-    /// Whether reading ahead pays. It costs as much as the reads themselves, and saves only waits
-    /// for the disk.
+    /// Returns whether read-ahead pays. It costs as much as the reads themselves, and saves only
+    /// waits for the disk.
     boolean isWaitingForDisk() {
         return stored.rows().isWaitingForDisk();
     }
 
-    /// Reads what an entry names side by side where it lies on disk: one after the other, the entry
-    /// would wait as often as it has keys.
+    /// Reads an entry's uncached keys in parallel. Otherwise the entry would wait for the disk once
+    /// per key.
     void readAhead(NamedKeys named) {
         var onDisk = new ArrayList<byte[]>();
         for (var key : named.keys()) {
@@ -83,7 +82,7 @@ final class NewestVersions {
                 } else if (row.value() == null) {
                     absent.add(key);
                 } else {
-                    keep(key, VersionRecords.version(key.bytes(), row.value()));
+                    cache(key, VersionRecords.version(key.bytes(), row.value()));
                 }
             }
         }
@@ -93,33 +92,33 @@ final class NewestVersions {
         }
     }
 
-    /// The batch under way writes this version, or deletes the key.
+    /// Notes that the current batch writes this version, or deletes the key.
     void write(Key key, @Nullable Version version) {
         written.add(new Written(key, version));
     }
 
-    /// The batch was written.
+    /// Moves the noted writes into the cache, after the batch was written.
     void settle() {
         for (var write : written) {
             if (write.version == null) {
-                forget(write.key);
+                evict(write.key);
             } else {
-                keep(write.key, write.version);
+                cache(write.key, write.version);
             }
         }
         written.clear();
         absent.clear();
     }
 
-    /// The batch was not written.
+    /// Drops the noted writes, because the batch was not written.
     void discard() {
         written.clear();
         absent.clear();
     }
 
-    private void keep(Key key, Version version) {
+    private void cache(Key key, Version version) {
         if (version.value().length > VALUE_BYTES_MAX) {
-            forget(key);
+            evict(key);
             return;
         }
         var before = newer.put(key, version);
@@ -131,15 +130,15 @@ final class NewestVersions {
         }
     }
 
-    void forget(KeyRange range) {
+    void evict(KeyRange range) {
         Stream.of(newer, older)
                 .flatMap(known -> known.keySet().stream())
                 .filter(range::contains)
                 .toList()
-                .forEach(this::forget);
+                .forEach(this::evict);
     }
 
-    private void forget(Key key) {
+    private void evict(Key key) {
         var before = newer.remove(key);
         bytes -= before == null ? 0 : size(key, before);
         older.remove(key);

@@ -11,10 +11,10 @@ import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import org.junit.jupiter.api.Test;
 
-class NewestVersionsTest {
+class VersionCacheTest {
 
     private final MemoryByteStore store = new MemoryByteStore();
-    private final NewestVersions versions = new NewestVersions(new StateReader(store));
+    private final VersionCache versions = new VersionCache(new StateReader(store));
 
     private static Key key(int number) {
         return Key.wrap(("k" + number).getBytes(UTF_8));

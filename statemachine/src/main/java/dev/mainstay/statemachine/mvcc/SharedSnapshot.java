@@ -4,26 +4,28 @@ import dev.mainstay.statemachine.storage.ByteSnapshot;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// One state of the store, for all views of it: to open a snapshot costs as much as to read a row
-/// or two. It is closed when whoever opened it has left, and all views are closed. Any thread.
-public final class OpenState {
+/// A reference-counted snapshot that all views of one state share, because opening a snapshot costs
+/// as much as reading a row or two. It closes when its creator and all its views have released it.
+/// Thread-safe.
+public final class SharedSnapshot {
 
     final ByteSnapshot snapshot;
     final StateReader reader;
-    final StateMetadata marks;
+    final StateMetadata metadata;
     final DefinitionCache definitions;
 
     private final AtomicInteger users = new AtomicInteger(1);
 
-    /// `marks` and `definitions` must be those of the snapshot, which belongs to this from now on.
-    public OpenState(ByteSnapshot snapshot, StateMetadata marks, DefinitionCache definitions) {
+    /// Takes ownership of `snapshot`. `metadata` and `definitions` must belong to the same state.
+    public SharedSnapshot(
+            ByteSnapshot snapshot, StateMetadata metadata, DefinitionCache definitions) {
         this.snapshot = snapshot;
         this.reader = new StateReader(snapshot);
-        this.marks = marks;
+        this.metadata = metadata;
         this.definitions = definitions;
     }
 
-    /// Null if it is closed.
+    /// Opens another view, or returns null if the snapshot is already closed.
     public @Nullable SnapshotView view() {
         int before = users.get();
         while (before > 0) {
@@ -36,8 +38,8 @@ public final class OpenState {
         return null;
     }
 
-    /// Once by whoever opened it, and once by each view.
-    public void leave() {
+    /// Drops one reference. The creator calls this once, and so does each view.
+    public void release() {
         if (users.decrementAndGet() == 0) {
             snapshot.close();
         }

@@ -9,7 +9,7 @@ import java.util.List;
 
 /// The binary form of KV transactions, ranges and keys.
 @SuppressWarnings("EnumOrdinal") // the order of these enums is part of the format
-final class TxnForm {
+final class KvTxnCodec {
 
     /// Deeper nesting is malformed, so that no command can exhaust a stack.
     private static final int DEPTH_MAX = 64;
@@ -30,7 +30,7 @@ final class TxnForm {
     private static final KvCompare.Target[] COMPARE_TARGETS = KvCompare.Target.values();
     private static final KvCompare.Result[] COMPARE_RESULTS = KvCompare.Result.values();
 
-    private TxnForm() {}
+    private KvTxnCodec() {}
 
     static void encode(KvOp.Txn txn, int depth, ByteSink sink) {
         if (depth > DEPTH_MAX) {

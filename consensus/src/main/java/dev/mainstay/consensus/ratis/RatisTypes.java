@@ -19,18 +19,19 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
-/// Our values in Ratis' words and back.
+/// Converts between our types and Ratis' types.
 ///
-/// A peer carries all of a member's addresses, so that whoever knows the configuration can reach
-/// every port: address = Raft, client address = gRPC, admin address = HTTP, data stream address =
-/// SQL (Ratis' own data streams are off).
-final class RaftNames {
+/// A Ratis peer carries all of a member's addresses, so the configuration is enough to reach every
+/// port. Its address is the Raft port, its client address gRPC, its admin address HTTP, and its
+/// data stream address SQL (Ratis' own data streams are off).
+final class RatisTypes {
 
-    /// Asked for with every answer to a client; a group has a handful of members in its life.
+    /// Caches parsed ids, which every response to a client needs. A group only ever has a handful
+    /// of members.
     private static final ConcurrentHashMap<RaftPeerId, MemberId> MEMBER_IDS =
             new ConcurrentHashMap<>();
 
-    private RaftNames() {}
+    private RatisTypes() {}
 
     static RaftPeer peer(Member member) {
         return RaftPeer.newBuilder()
@@ -42,10 +43,10 @@ final class RaftNames {
                 .build();
     }
 
-    /// As a group to start with.
+    /// Converts a membership to the peers that a Ratis server starts with.
     static List<RaftPeer> peers(Membership members) {
         return Stream.concat(
-                        members.voters().stream().map(RaftNames::peer),
+                        members.voters().stream().map(RatisTypes::peer),
                         members.replicas().stream()
                                 .map(replica ->
                                         RaftPeer.newBuilder(peer(replica))
@@ -89,21 +90,21 @@ final class RaftNames {
     }
 
     static Membership membership(RaftConfigurationProto configuration) {
-        var voters = configuration.getPeersList().stream().map(RaftNames::member).toList();
+        var voters = configuration.getPeersList().stream().map(RatisTypes::member).toList();
         var listeners =
                 Stream.concat(
                                 configuration.getListenersList().stream(),
                                 configuration.getOldListenersList().stream())
-                        .map(RaftNames::member)
+                        .map(RatisTypes::member)
                         .toList();
         return new Membership(
                 voters,
-                configuration.getOldPeersList().stream().map(RaftNames::member).toList(),
+                configuration.getOldPeersList().stream().map(RatisTypes::member).toList(),
                 replicas(voters, listeners));
     }
 
-    /// One that is being promoted is a listener before the change and a voter after it. Of one
-    /// whose addresses change, the new ones come first.
+    /// Returns the listeners that are not voters, since a replica under promotion is both. During
+    /// an address change the new addresses come first, and win.
     private static List<Member> replicas(List<Member> voters, List<Member> listeners) {
         if (listeners.isEmpty()) {
             return listeners;
@@ -122,13 +123,13 @@ final class RaftNames {
         return TermIndex.valueOf(at.term(), at.index().value());
     }
 
-    /// Ratis says -1 for "none", and here and there less.
+    /// Converts an index. Ratis uses -1, and sometimes lower numbers, for "none".
     static LogIndex index(long index) {
         return index < 0 ? LogIndex.NONE : new LogIndex(index);
     }
 
     private static List<Member> members(Collection<RaftPeer> peers) {
-        return peers.stream().map(RaftNames::member).toList();
+        return peers.stream().map(RatisTypes::member).toList();
     }
 
     private static String text(@Nullable String address) {

@@ -5,22 +5,22 @@ import dev.mainstay.statemachine.feed.ChangeSource;
 import dev.mainstay.statemachine.feed.CompactedException;
 import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.mvcc.ChangeRows;
-import dev.mainstay.statemachine.mvcc.ChangeRows.Changed;
+import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.SnapshotView;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Changes as they are stored: `changes` names the keys, `current` and `ended` have the versions.
-/// Any thread.
-final class StoredChanges implements ChangeSource {
+/// Reads past changes from the store for the feed. The column family `changes` lists the keys;
+/// `current` and `ended` hold the versions. Thread-safe.
+final class StoreChangeSource implements ChangeSource {
 
     private static final int OVERHEAD_BYTES = 160;
 
     private final Supplier<SnapshotView> views;
 
-    StoredChanges(Supplier<SnapshotView> views) {
+    StoreChangeSource(Supplier<SnapshotView> views) {
         this.views = views;
     }
 
@@ -50,7 +50,7 @@ final class StoredChanges implements ChangeSource {
         return batch;
     }
 
-    private static List<Change> changes(StateReader reader, Changed changed) {
+    private static List<Change> changes(StateReader reader, ChangeSet changed) {
         var changes = new ArrayList<Change>(changed.touched().size());
         for (var touched : changed.touched()) {
             var key = touched.key();

@@ -1,0 +1,24 @@
+package dev.mainstay.statemachine.apply;
+
+import dev.mainstay.statemachine.command.CommandResult;
+import dev.mainstay.statemachine.feed.RevisionChanges;
+import dev.mainstay.statemachine.mvcc.StateMetadata;
+import java.util.List;
+import java.util.SortedMap;
+
+/// The effects of one applied entry: the results in command order, the changes in revision order,
+/// the new metadata, and the leases that were granted or ended.
+///
+/// @param changesSettings whether a replicated setting was written
+/// @param changesDefinitions whether a [definition][Keyspace#isDefinition] may have changed
+/// @param leases the TTL in seconds by lease id, or [#ENDED]
+public record AppliedEntry(
+        List<CommandResult> results,
+        List<RevisionChanges> revised,
+        StateMetadata metadata,
+        boolean changesSettings,
+        boolean changesDefinitions,
+        SortedMap<Long, Long> leases) {
+
+    public static final long ENDED = -1;
+}
