@@ -92,7 +92,8 @@ public final class RaftTls implements PeerEncryption {
     }
 
     @Override
-    public Streams secureOutgoing(Socket connected, MemberId member, String host) throws IOException {
+    public Streams secureOutgoing(Socket connected, MemberId member, String host)
+            throws IOException {
         boolean isKnown = isSupportedByAll || tlsMembers.contains(number(member));
         return security.areMembersEncrypted() && isKnown
                 ? line(connected, tls.connectToMember(connected, host))
