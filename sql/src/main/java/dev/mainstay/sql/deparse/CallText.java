@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Calls of functions, aggregates and window functions.
+/// Writes calls of functions, aggregates and window functions.
 final class CallText {
 
     private CallText() {}
@@ -36,7 +36,8 @@ final class CallText {
         }
     }
 
-    /// Only those that are not what they are by default; by name behind one that is.
+    /// Writes the arguments that differ from their defaults. After an omitted argument, the rest
+    /// are named.
     private static void givenArguments(SqlWriter out, Procedure procedure, List<Expr> arguments) {
         var separator = "";
         boolean isNamed = false;
@@ -89,7 +90,8 @@ final class CallText {
         out.add(")");
     }
 
-    /// The order's keys; one that is an argument too is converted as that is.
+    /// Returns the ORDER BY keys. A key that is also an argument gets that argument's implicit
+    /// casts.
     private static List<Expr.SortKey> converted(SqlWriter out, Expr.AggregateCall call) {
         var keys = new ArrayList<Expr.SortKey>();
         for (var key : call.order()) {

@@ -4,12 +4,12 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Expr.Form;
 import org.jspecify.annotations.Nullable;
 
-/// Conversions, whatever makes them: a function, a relabelling, input and output.
+/// A uniform view of all nodes that are casts: by a function, a relabeling, or text.
 ///
-/// @param typmod of the result, -1 for none
+/// @param typmod the typmod of the result, or -1
 record CastText(Expr argument, int type, int typmod, boolean isImplicit) {
 
-    /// The conversion that the expression is, or null.
+    /// Returns the expression as a cast, or null if it is none.
     static @Nullable CastText of(Expr expression) {
         return switch (expression) {
             case Expr.FunctionCall e

@@ -6,13 +6,13 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.GroupClause;
 import java.util.List;
 
-/// Items of ORDER BY, GROUP BY and their like: expressions that must not be taken for numbers or
-/// names of result columns.
+/// Writes items of ORDER BY, GROUP BY and similar clauses, so that an expression is not read back
+/// as the number or the name of a result column.
 final class ClauseText {
 
     private ClauseText() {}
 
-    /// @param isByNumber only the number of a result column may stand here
+    /// @param isByNumber whether to write the result column's number, as a set operation requires
     static void item(SqlWriter out, Query query, int group, boolean isByNumber) {
         int number = 0;
         for (var target : query.targets) {

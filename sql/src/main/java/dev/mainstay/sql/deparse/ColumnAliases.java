@@ -11,28 +11,29 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The names that the columns of a query's tables have in the text.
+/// Chooses the column names of each range table entry in the deparsed text. PostgreSQL:
+/// `set_relation_column_names`.
 ///
-/// Mostly those they have anyway. But columns that USING merges must share one name, whatever
-/// became of their own, and others must not get in its way: then tables are written with a list of
-/// names, as `t(a, b)`.
+/// Most columns keep their names. But columns that USING merges must share one name even after a
+/// rename, and no other column may clash with that name. Then the table gets a list of column
+/// aliases, such as `t(a, b)`.
 final class ColumnAliases {
 
     private final CurrentNames catalog;
     private final Query query;
     private final ColumnOrder order;
 
-    /// By entry and column; null until it is chosen, and for dropped columns.
+    /// The names by entry and column; null until chosen, and for dropped columns.
     private final List<@Nullable String[]> names = new ArrayList<>();
 
-    /// By entry: whether its names are written behind it.
+    /// For each entry, whether it is written with a list of column aliases.
     private final boolean[] isListed;
 
-    /// By entry: names that USING of joins around it has taken.
+    /// For each entry, the names that USING has taken in the enclosing joins.
     private final List<Set<String>> taken = new ArrayList<>();
 
-    /// A merged column that is none of its sources' can be found by its bare name only; then names
-    /// in USING are used once in the query.
+    /// Whether names in USING must be unique in the whole query. That is so if a merged column is
+    /// computed, because only its unqualified name can refer to it.
     private final boolean areMergedUnique;
 
     private final Set<String> merged = new HashSet<>();
@@ -62,13 +63,13 @@ final class ColumnAliases {
         }
     }
 
-    /// The column's name; null for one that was dropped.
+    /// Returns a column's name, or null if the column was dropped.
     @Nullable String of(int entry, int column) {
         var ofEntry = names.get(entry - 1);
         return column <= ofEntry.length ? ofEntry[column - 1] : null;
     }
 
-    /// The names to write behind the entry; empty for none.
+    /// Returns the column aliases to write after the entry; empty if it needs none.
     List<String> list(int entry) {
         var list = new ArrayList<String>();
         if (isListed[entry - 1]) {
@@ -118,7 +119,7 @@ final class ColumnAliases {
         chooseMerged(join.right(), inner);
     }
 
-    /// The two columns that USING compares for merged column `number` (from 0).
+    /// Returns the two columns that USING compares for merged column `number` (from 0).
     static List<Expr.Var> sources(FromItem.Join join, int number) {
         var comparison = join.condition();
         if (comparison instanceof Expr.Bool all && all.kind() == Expr.BoolKind.AND) {
@@ -189,14 +190,14 @@ final class ColumnAliases {
         isListed[entry] = isChanged || range instanceof RangeEntry.Function;
     }
 
-    /// An entry's columns with the new ones last, so that the old ones keep their names.
+    /// Returns an entry's columns with the new ones last, so that the old ones keep their names.
     private List<ColumnOrder.Column> oldFirst(int entry) {
         return order.of(entry + 1).stream()
                 .sorted(Comparator.comparingInt(ColumnOrder.Column::slot))
                 .toList();
     }
 
-    /// The names that the columns of a subquery or of VALUES have without an alias; else null.
+    /// Returns the unaliased column names of a subquery or of VALUES; null for other entries.
     private static @Nullable List<String> realNames(RangeEntry entry) {
         return switch (entry) {
             case RangeEntry.Subquery e when e.view() == 0 -> QueryText.names(e.query());
@@ -211,7 +212,7 @@ final class ColumnAliases {
         };
     }
 
-    /// Whether the query gives the column this name, and not the table.
+    /// Returns true if the column's name is an alias from the query, not the table's own name.
     private boolean isAlias(RangeEntry entry, int column) {
         if (column >= entry.columns().size()) {
             return false;

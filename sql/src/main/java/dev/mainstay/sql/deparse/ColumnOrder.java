@@ -38,7 +38,7 @@ final class ColumnOrder {
         return columns.get(entry - 1);
     }
 
-    /// The number of slots, those of dropped columns included.
+    /// Returns the number of slots, including those of dropped columns.
     int width(int entry) {
         int width = query.range.get(entry - 1).columns().size();
         for (var column : of(entry)) {
@@ -92,7 +92,7 @@ final class ColumnOrder {
         addUnchanged(found, number, first, entry.columns().size());
     }
 
-    /// Finds the columns of the joins in an item of FROM, and answers the item's entry.
+    /// Computes the columns of the joins in an item of FROM, and returns the item's entry.
     private int arrange(FromItem item) {
         if (!(item instanceof FromItem.Join join)) {
             return ((FromItem.Entry) item).entry();
@@ -117,7 +117,7 @@ final class ColumnOrder {
         return number;
     }
 
-    /// The slot of the join that shows this column of an input; -1 if USING has merged the column.
+    /// Returns the join's slot for a column of an input, or -1 if USING has merged the column.
     private int find(RangeEntry.Join join, int from, Column input) {
         var inner =
                 query.range.get(input.entry() - 1) instanceof RangeEntry.Join nested

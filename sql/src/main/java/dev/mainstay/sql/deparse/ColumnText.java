@@ -7,14 +7,15 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
 import org.jspecify.annotations.Nullable;
 
-/// References to columns.
+/// Writes column references.
 final class ColumnText {
 
     private ColumnText() {}
 
-    /// Writes the reference and answers the column's name, null for a whole row.
+    /// Writes the reference. Returns the column's name, or null for a whole row.
     ///
-    /// @param isItem a whole row must not be taken for all of its columns
+    /// @param isItem whether the reference is a list item, where a whole row needs a cast so that
+    ///   it is not expanded
     static @Nullable String write(SqlWriter out, Expr.Var variable, boolean isItem) {
         var level = out.up(variable.levelsUp());
         int entry = variable.entry();
@@ -61,7 +62,7 @@ final class ColumnText {
         return name;
     }
 
-    /// The outermost join with an alias that hides the entry's own name here, or 0.
+    /// Returns the outermost aliased join that hides the entry's own name here, or 0.
     private static int hiding(DeparseLevel level, int entry) {
         int hiding = 0;
         for (var item : level.query.from) {

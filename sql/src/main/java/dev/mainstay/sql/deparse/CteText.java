@@ -3,7 +3,7 @@ package dev.mainstay.sql.deparse;
 import dev.mainstay.sql.query.Query;
 import java.util.List;
 
-/// The WITH clause.
+/// Writes the WITH clause.
 final class CteText {
 
     private CteText() {}

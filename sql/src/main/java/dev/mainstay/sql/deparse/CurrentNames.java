@@ -8,11 +8,11 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import org.jspecify.annotations.Nullable;
 
-/// What a text names, as it is called now.
+/// Looks up the current names of the objects that deparsed SQL refers to.
 ///
-/// @param before the catalog in which the SQL was analyzed: an older one after a renaming
-/// @param function whose body it is, or null
-/// @param own a relation that the catalog has not yet, or not so
+/// @param before the catalog in which the SQL was analyzed; an older one after a rename
+/// @param own a relation that is not in the catalog yet, or is there in an older version
+/// @param function the function whose body is deparsed, or null
 record CurrentNames(
         ObjectNameText objects,
         CatalogView before,
@@ -31,9 +31,9 @@ record CurrentNames(
         return new CurrentNames(objects, before, own, routine);
     }
 
-    /// A parameter, from 1, as the body of its function has it.
+    /// Returns the name of parameter `number` (from 1) in the function's body.
     ///
-    /// @param isQualified whether a column could have the same name
+    /// @param isQualified whether to qualify it, because a column could have the same name
     String parameter(int number, boolean isQualified) {
         int at = 0;
         if (function != null) {
@@ -47,7 +47,7 @@ record CurrentNames(
         return "$" + number;
     }
 
-    /// The relation as it was when the SQL was analyzed; null if there is none.
+    /// Returns the relation as it was when the SQL was analyzed, or null.
     @Nullable Relation before(int oid) {
         return own != null && own.oid() == oid ? own : before.relation(oid);
     }
@@ -60,7 +60,7 @@ record CurrentNames(
         return relation;
     }
 
-    /// @param isHidden something nearer has the same name
+    /// @param isHidden whether a WITH item hides the name, so that it needs its schema
     String qualified(Relation relation, boolean isHidden) {
         return isHidden
                 ? objects.schema(relation.namespace()) + "." + SqlQuoting.quote(relation.name())
@@ -75,8 +75,8 @@ record CurrentNames(
         return objects.catalog().type(oid);
     }
 
-    /// The name of an object whose oid is a value of this type, as `regclass`; null if it is no
-    /// such type, or there is no such object.
+    /// Returns the object name for a value of a reg* type. Returns null for other types, and if
+    /// there is no such object.
     @Nullable String object(int type, long value) {
         int oid = (int) value;
         var catalog = objects.catalog();

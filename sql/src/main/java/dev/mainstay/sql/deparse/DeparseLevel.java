@@ -9,21 +9,23 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A query among those around it, and the names that its tables and columns have in the text.
+/// One query level during deparsing, with the names chosen for its tables and columns. PostgreSQL:
+/// `deparse_namespace`.
 final class DeparseLevel {
 
     final Query query;
     final @Nullable DeparseLevel parent;
 
-    /// By entry; null for a join without an alias.
+    /// The name of each entry; null for a join without an alias.
     private final List<@Nullable String> tables = new ArrayList<>();
 
     private final ColumnAliases columns;
 
-    /// Joins with an alias inside of which the writer is: there the names inside count.
+    /// The aliased joins that are being written. Inside them, the names of their inputs are
+    /// visible.
     final Set<Integer> openJoins = new HashSet<>();
 
-    /// @param reserved names that no table gets
+    /// @param reserved names that no table may get
     DeparseLevel(
             CurrentNames names, Query query, @Nullable DeparseLevel parent, List<String> reserved) {
         this.query = query;
@@ -38,12 +40,12 @@ final class DeparseLevel {
         columns = new ColumnAliases(names, query);
     }
 
-    /// One table, whose columns an expression uses.
+    /// Returns the level for an expression over one table.
     static DeparseLevel of(CurrentNames names, Relation relation) {
         return of(names, relation, relation.name());
     }
 
-    /// The rows that a trigger knows.
+    /// Returns the level for a trigger's condition, with `old` and `new`.
     static DeparseLevel ofTrigger(CurrentNames names, Relation relation) {
         return of(names, relation, "old", "new");
     }
@@ -77,7 +79,7 @@ final class DeparseLevel {
         return isUnnamed(entry) ? null : entry.alias();
     }
 
-    /// The table or view behind an entry, or 0.
+    /// Returns the oid of the table or view behind an entry, or 0.
     static int relation(RangeEntry entry) {
         return switch (entry) {
             case RangeEntry.Table e -> e.relation();

@@ -1,23 +1,22 @@
 package dev.mainstay.sql.deparse;
 
-/// How text is laid out.
+/// The formatting options of deparsed text.
 ///
-/// @param isSparing only parentheses that are needed, as with PostgreSQL's `pretty`
-/// @param isIndented clauses stand on lines of their own
-/// @param width after how many characters a line of columns is broken; 0 after each column, -1
-///   never
-/// @param isExact arrays of literals say their type, without which another one would be read
+/// @param isSparing whether to omit needless parentheses, like PostgreSQL's `pretty`
+/// @param isIndented whether clauses get lines of their own
+/// @param width the length at which a list of columns wraps; 0 wraps after each column, -1 never
+/// @param isExact whether ARRAY and ROW get a cast, so that they are read back with the same type
 public record DeparseStyle(boolean isSparing, boolean isIndented, int width, boolean isExact) {
 
-    /// As `pg_get_indexdef` writes expressions: in one line.
+    /// One line, as `pg_get_indexdef` writes expressions.
     public static final DeparseStyle FLAT = new DeparseStyle(false, false, 0, false);
 
-    /// For the catalog to keep.
+    /// The style of SQL that the catalog stores.
     static final DeparseStyle STORED = new DeparseStyle(false, false, 0, true);
 
-    /// As `pg_get_viewdef(oid)`, `pg_get_expr` and `pg_get_constraintdef` do.
+    /// The default style of `pg_get_viewdef`, `pg_get_expr` and `pg_get_constraintdef`.
     public static final DeparseStyle PLAIN = new DeparseStyle(false, true, 0, false);
 
-    /// As the same functions do when asked for pretty text.
+    /// The style of the same functions with `pretty`.
     public static final DeparseStyle PRETTY = new DeparseStyle(true, true, 0, false);
 }

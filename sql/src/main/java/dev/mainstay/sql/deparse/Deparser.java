@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Writes expressions and queries. Immutable; any thread.
+/// Turns analyzed expressions and queries back into SQL. It is immutable and thread-safe.
 public final class Deparser {
 
     private final CurrentNames names;
     private final Formats formats;
     private final DeparseStyle layout;
 
-    /// The same for the body of a function, whose parameters show their names.
+    /// Returns a deparser for the body of a function, which writes parameters by name.
     public Deparser ofFunction(Routine routine) {
         return new Deparser(names.ofFunction(routine), formats, layout);
     }
@@ -30,18 +30,20 @@ public final class Deparser {
         this.layout = layout;
     }
 
-    /// For what the catalog stores: names mean the same whatever the search path.
+    /// Returns a deparser for SQL that the catalog stores. Its names do not depend on the search
+    /// path.
     public static Deparser forStorage(CatalogView catalog) {
         return afterRenaming(catalog, catalog);
     }
 
-    /// The same for SQL that was analyzed `before` something it names was renamed.
+    /// Returns a deparser for stored SQL that was analyzed in the catalog `before` a rename.
     public static Deparser afterRenaming(CatalogView before, CatalogView after) {
         var names = new CurrentNames(new ObjectNameText(after, true), before);
         return new Deparser(names, Formats.DEFAULT, DeparseStyle.STORED);
     }
 
-    /// For users, whose search path decides which names need their schema.
+    /// Returns a deparser for display. It qualifies only the names that the search path would not
+    /// find.
     public static Deparser forUsers(CatalogView catalog, boolean isPretty) {
         return forUsers(
                 catalog, Formats.DEFAULT, isPretty ? DeparseStyle.PRETTY : DeparseStyle.PLAIN);
@@ -52,7 +54,7 @@ public final class Deparser {
         return new Deparser(names, formats, layout);
     }
 
-    /// An expression over the columns of `relation`, which are entry 1.
+    /// Deparses an expression over the columns of `relation`, which is range table entry 1.
     public String expression(Expr expression, @Nullable Relation relation) {
         return guarded(() -> {
             var own = names.with(relation);
@@ -65,7 +67,7 @@ public final class Deparser {
         });
     }
 
-    /// The condition of a trigger; see [dev.mainstay.sql.catalog.Relation.Trigger].
+    /// Deparses the WHEN condition of a trigger.
     public String triggerCondition(Expr expression, Relation table) {
         return guarded(() -> {
             var writer = new SqlWriter(names, formats, layout);
@@ -75,7 +77,7 @@ public final class Deparser {
         });
     }
 
-    /// As [#expression], in parentheses unless it is a name or a call.
+    /// Deparses an expression, in parentheses unless it is a column or a plain call.
     public String operand(Expr expression, @Nullable Relation relation) {
         var text = expression(expression, relation);
         boolean isCall =
@@ -83,9 +85,9 @@ public final class Deparser {
         return isCall || expression instanceof Expr.Var ? text : "(" + text + ")";
     }
 
-    /// A SELECT, without a semicolon.
+    /// Deparses a SELECT, without a semicolon.
     ///
-    /// @param columns what its columns are to be called; empty as they are
+    /// @param columns the names for the result columns; empty to keep the query's own
     public String query(Query query, List<String> columns) {
         return guarded(() -> {
             var writer = new SqlWriter(names, formats, layout);
@@ -97,7 +99,7 @@ public final class Deparser {
         });
     }
 
-    /// A SELECT in the body of a function.
+    /// Deparses a SELECT in the body of a function.
     public String statement(Query query) {
         return guarded(() -> {
             var writer = new SqlWriter(names, formats, layout);

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Expressions. Each is written as one term, with parentheses where it needs them.
+/// Writes expressions, with parentheses where needed. PostgreSQL: `get_rule_expr`.
 ///
-/// Conversions that nobody wrote are shown only where another function or operator could be chosen
-/// without them (`showsImplicit`).
+/// Implicit casts are written only with `showsImplicit`, that is, where another function or
+/// operator could be chosen without them.
 final class ExpressionText {
 
     private ExpressionText() {}
@@ -91,7 +91,7 @@ final class ExpressionText {
         out.add(isWrapped ? ")" : "");
     }
 
-    /// An item of a list in which `table.*` would be all columns.
+    /// Writes an item of a list, in which a bare `table.*` would expand to all columns.
     static void writeItem(SqlWriter out, Expr expression, boolean showsImplicit) {
         if (expression instanceof Expr.Var variable) {
             ColumnText.write(out, variable, true);
@@ -100,7 +100,8 @@ final class ExpressionText {
         }
     }
 
-    /// An operand, in parentheses if it needs them beside its parent and does not have its own.
+    /// Writes an operand, and adds parentheses if it needs them under `parent` and has none of its
+    /// own.
     static void operand(SqlWriter out, Expr operand, boolean showsImplicit, Expr parent) {
         boolean isWrapped = out.layout.isSparing() && !Parenthesization.isSimple(operand, parent);
         out.add(isWrapped ? "(" : "");
@@ -114,7 +115,7 @@ final class ExpressionText {
         out.add(")");
     }
 
-    /// A row of a named type has a field for each column that the type has now.
+    /// Returns one field for each column that the row's composite type has now.
     private static List<Expr> presentFields(SqlWriter out, Expr.Row row) {
         var type = out.catalog().type(row.type());
         var relation = type == null ? null : out.catalog().relation(type.relation());
@@ -162,12 +163,12 @@ final class ExpressionText {
             LiteralText.write(out, constant, LiteralText.Label.NEVER);
         } else {
             out.open();
-            // A row shows its type, unless a domain over that type says it.
+            // A row is written with its type, unless the cast to a domain implies the type.
             boolean isRow =
                     argument instanceof Expr.Row && !(expression instanceof Expr.CoerceToDomain);
             operand(out, argument, isRow, expression);
             if (out.layout.isExact() && argument instanceof Expr.ArrayOf array) {
-                // Else the elements would be converted, one by one.
+                // Otherwise the outer cast would be read as a cast of each element.
                 out.add("::" + out.names.type(array.type(), -1));
             }
             out.close();
@@ -175,7 +176,8 @@ final class ExpressionText {
         out.add("::" + out.names.type(cast.type(), cast.typmod()));
     }
 
-    /// What is converted; the same conversion without a length, which comes first, is not shown.
+    /// Returns the argument of a cast. For a length coercion, skips the cast to the same type below
+    /// it.
     private static Expr withoutLength(CastText cast) {
         var inner = CastText.of(cast.argument());
         if (inner == null || cast.typmod() < 0) {
@@ -214,7 +216,8 @@ final class ExpressionText {
         }
     }
 
-    /// What WHEN names: with an operand the value that it is compared with.
+    /// Returns the expression after WHEN: with an operand, only the value that the operand is
+    /// compared with.
     private static Expr compared(Expr.Case choice, Expr condition) {
         return choice.operand() != null
                         && condition instanceof Expr.OperatorCall call

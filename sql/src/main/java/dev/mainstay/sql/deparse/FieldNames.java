@@ -4,12 +4,12 @@ import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.RangeEntry;
 
-/// The names of fields of rows.
+/// Finds the names of the fields of row values.
 final class FieldNames {
 
     private FieldNames() {}
 
-    /// @param number from 1
+    /// Returns the name of field `number`, counted from 1.
     static String name(SqlWriter out, Expr row, int number) {
         var type = out.names.typeOf(row.type());
         if (type != null && type.relation() != 0) {
@@ -37,7 +37,7 @@ final class FieldNames {
         return "f" + number;
     }
 
-    /// A row that a subquery makes.
+    /// Returns the field name of a row that a subquery builds.
     private static String ofColumn(SqlWriter out, Expr.Var column, int number) {
         if (out.up(column.levelsUp()).entry(column.entry()) instanceof RangeEntry.Subquery entry) {
             var targets =

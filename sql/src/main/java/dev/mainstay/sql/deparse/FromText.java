@@ -10,7 +10,7 @@ import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The FROM clause.
+/// Writes the FROM clause.
 final class FromText {
 
     private final SqlWriter out;
@@ -94,7 +94,8 @@ final class FromText {
         return false;
     }
 
-    /// Whether the call's columns are defined where it stands, for lack of a type.
+    /// Returns true if the call returns `record` without OUT parameters, and so needs a column
+    /// definition list.
     private boolean isUndefined(Expr call) {
         return call.type() == Oids.RECORD
                 && call instanceof Expr.FunctionCall function
@@ -148,7 +149,7 @@ final class FromText {
                         .equals("array_unnest");
     }
 
-    /// Only what looks like a call can stand in FROM.
+    /// Writes a function in FROM. Anything that does not look like a call is wrapped in CAST.
     private void call(Expr expression) {
         boolean isCall =
                 switch (expression) {

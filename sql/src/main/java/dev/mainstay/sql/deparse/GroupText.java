@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What stands behind GROUP BY.
+/// Writes the items of GROUP BY, and recovers ROLLUP and CUBE from the expanded sets.
 final class GroupText {
 
     private GroupText() {}
@@ -35,7 +35,7 @@ final class GroupText {
         sets(out, query, rollup == null ? "CUBE(" : "ROLLUP(", elements, false);
     }
 
-    /// How many groups all sets begin with.
+    /// Returns the length of the prefix that all sets share.
     private static int common(List<List<Integer>> sets) {
         int count = 0;
         while (true) {
@@ -68,7 +68,7 @@ final class GroupText {
         out.add(")");
     }
 
-    /// The elements of ROLLUP that these sets come from, or null.
+    /// Returns the elements of the ROLLUP that expands to these sets, or null.
     private static @Nullable List<List<Integer>> rollup(List<List<Integer>> sets) {
         if (sets.size() < 2 || !sets.getLast().isEmpty()) {
             return null;
@@ -86,7 +86,7 @@ final class GroupText {
         return elements;
     }
 
-    /// The columns of CUBE that these sets come from, or null.
+    /// Returns the elements of the CUBE that expands to these sets, or null.
     private static @Nullable List<List<Integer>> cube(List<List<Integer>> sets) {
         var all = sets.getFirst();
         if (all.isEmpty() || all.size() > 12 || sets.size() != 1 << all.size()) {

@@ -6,13 +6,13 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.Types;
 
-/// Literals.
+/// Writes constants.
 final class LiteralText {
 
-    /// Whether the type is written behind the value.
+    /// When to write `::type` after the value.
     enum Label {
         NEVER,
-        /// Unless the value alone is read as of this type.
+        /// Only if the bare value would be read as another type.
         IF_NEEDED,
         ALWAYS
     }
@@ -56,7 +56,7 @@ final class LiteralText {
             throw new IllegalStateException("no type " + oid);
         }
         var codec = type.codec();
-        // These carry the types of their parts, whose labels may have changed since.
+        // Arrays and rows carry their element types, whose enum labels may have changed since.
         boolean isComposed =
                 (value instanceof PgArray || value instanceof PgRecord) && Types.of(oid) == null;
         return codec.format(isComposed ? codec.decode(codec.store(value), -1) : value, out.formats);
@@ -66,7 +66,7 @@ final class LiteralText {
         return constant.type() == Oids.NUMERIC && constant.typmod() >= 0;
     }
 
-    /// Whether the text alone is read as a value of this type.
+    /// Returns true if the bare text is read as a value of the constant's type.
     private static boolean isPlain(Expr.Const constant, String text) {
         char first = text.isEmpty() ? '\0' : text.charAt(0);
         boolean isNumber = first >= '0' && first <= '9';

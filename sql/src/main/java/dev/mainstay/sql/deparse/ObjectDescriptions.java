@@ -10,7 +10,7 @@ import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.system.ObjectDependencies;
 import java.util.ArrayList;
 
-/// Objects in words, as messages and `pg_describe_object` have them: `column id of table orders`.
+/// Describes objects as error messages and `pg_describe_object` do: `column id of table orders`.
 public final class ObjectDescriptions {
 
     private final CatalogView catalog;
@@ -50,7 +50,7 @@ public final class ObjectDescriptions {
                 : kind(relation) + " " + names.relation(relation);
     }
 
-    /// A relation's kind as messages call it.
+    /// Returns a relation's kind as messages name it.
     public static String kind(Relation relation) {
         return switch (relation.kind()) {
             case VIEW -> "view";

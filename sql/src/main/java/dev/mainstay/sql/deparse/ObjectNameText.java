@@ -8,8 +8,8 @@ import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
 import org.jspecify.annotations.Nullable;
 
-/// Names of objects as SQL text needs them: with their schema wherever the search path would not
-/// find them, or, for texts that are stored, wherever they are not in `pg_catalog`.
+/// Formats object names for SQL text. For display, a name gets its schema if the search path would
+/// not find it. For storage, every name outside `pg_catalog` gets its schema.
 public final class ObjectNameText {
 
     private static final int PG_CATALOG = 11;
@@ -17,7 +17,7 @@ public final class ObjectNameText {
     private final CatalogView catalog;
     private final boolean isForStorage;
 
-    /// @param isForStorage names must mean the same whatever the search path
+    /// @param isForStorage whether names must not depend on the search path
     public ObjectNameText(CatalogView catalog, boolean isForStorage) {
         this.catalog = catalog;
         this.isForStorage = isForStorage;
@@ -27,7 +27,7 @@ public final class ObjectNameText {
         return catalog;
     }
 
-    /// A relation or an index.
+    /// Returns the name of a relation or an index.
     public String relation(int oid) {
         var relation = catalog.relation(oid);
         if (relation != null) {
@@ -50,7 +50,7 @@ public final class ObjectNameText {
                 isVisible(relation.namespace(), relation.name()));
     }
 
-    /// Whether the search path finds this relation or index under its mere name.
+    /// Returns true if the search path finds this relation or index by its unqualified name.
     public boolean isVisible(int namespace, String name) {
         for (int searched : catalog.searchPath()) {
             if (catalog.relation(searched, name) != null
@@ -83,7 +83,7 @@ public final class ObjectNameText {
         return isPlain ? SqlQuoting.quote(name) : schema(namespace) + "." + SqlQuoting.quote(name);
     }
 
-    /// The quoted name of a schema.
+    /// Returns the quoted name of a schema.
     public String schema(int namespace) {
         var schema = catalog.namespace(namespace);
         return schema == null
@@ -91,7 +91,7 @@ public final class ObjectNameText {
                 : SqlQuoting.quote(schema.name());
     }
 
-    /// As `format_type` shows it.
+    /// Returns a type's name as `format_type` does.
     public String type(int oid, int typmod) {
         var type = catalog.type(oid);
         return type == null ? "???" : type(type, typmod);

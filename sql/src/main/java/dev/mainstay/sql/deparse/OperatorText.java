@@ -7,7 +7,7 @@ import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
 
-/// Operators, AND and its like, and tests with IS.
+/// Writes operators, AND, OR, NOT and the IS tests.
 final class OperatorText {
 
     private OperatorText() {}
@@ -40,7 +40,8 @@ final class OperatorText {
         out.add(" " + operatorName(call.operator()) + (call.isAll() ? " ALL (" : " ANY ("));
         operand(out, call.array(), true, call);
         if (call.array() instanceof Expr.SubLink link && link.kind() == Expr.SubLinkKind.EXPR) {
-            // Else the subquery's rows would be compared, not the elements of its array.
+            // Without a cast, this would be read as ANY over the subquery's rows, not over its
+            // array.
             out.add("::" + out.names.type(link.type(), link.typmod()));
         }
         out.add(")");

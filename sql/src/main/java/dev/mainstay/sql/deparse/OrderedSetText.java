@@ -4,7 +4,7 @@ import dev.mainstay.sql.seed.Seed;
 import java.util.HashSet;
 import java.util.Set;
 
-/// The aggregates that are called with WITHIN GROUP.
+/// Knows which aggregates are called with WITHIN GROUP.
 final class OrderedSetText {
 
     private static final Set<Integer> ALL = new HashSet<>();

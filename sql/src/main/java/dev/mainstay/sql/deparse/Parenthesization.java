@@ -6,7 +6,7 @@ import dev.mainstay.sql.query.Expr.Form;
 import dev.mainstay.sql.query.OperatorForm;
 import org.jspecify.annotations.Nullable;
 
-/// Which operands need no parentheses in the layout that leaves them out.
+/// Decides which operands need no parentheses in the pretty style. PostgreSQL: `isSimpleNode`.
 final class Parenthesization {
 
     private Parenthesization() {}
@@ -41,7 +41,7 @@ final class Parenthesization {
         return expression instanceof Expr.OperatorCall call && call.kind() == OperatorForm.PLAIN;
     }
 
-    /// Whether the parent sets its operands apart by commas, words or parentheses.
+    /// Returns true if the parent delimits its operands by commas, keywords or parentheses.
     private static boolean isEnclosing(Expr parent) {
         return switch (parent) {
             case Expr.FunctionCall e -> e.form() == Form.CALL;
@@ -53,7 +53,8 @@ final class Parenthesization {
         };
     }
 
-    /// Only `+ - * / %` are known to bind in a certain way.
+    /// Returns true if `inner` needs no parentheses under `outer`. Only the precedence of `+ - * /
+    /// %` is considered.
     private static boolean bindsTighter(Expr.OperatorCall inner, Expr.OperatorCall outer) {
         var name = sign(inner);
         var outerName = sign(outer);

@@ -7,16 +7,16 @@ import dev.mainstay.sql.query.RangeEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// SELECT with all its clauses.
+/// Writes a SELECT with all its clauses.
 final class QueryText {
 
     private final SqlWriter out;
     private final Query query;
 
-    /// Names for the result's columns; those of the query itself where there are fewer.
+    /// The names of the result columns. Columns beyond this list keep the query's own names.
     private final List<String> columns;
 
-    /// Whether someone sees the columns' names.
+    /// Whether the column names are visible from outside, and so must be written.
     private final boolean areNamesSeen;
 
     private QueryText(SqlWriter out, Query query, List<String> columns, boolean areNamesSeen) {
@@ -30,7 +30,7 @@ final class QueryText {
         out.nested(query, _ -> new QueryText(out, query, columns, areNamesSeen).all());
     }
 
-    /// What the result's columns are called.
+    /// Returns the names of the result columns.
     static List<String> names(Query query) {
         return query.targets.stream()
                 .filter(target -> !target.isJunk())
@@ -139,7 +139,7 @@ final class QueryText {
         WindowText.clause(out, query);
     }
 
-    /// The rows, if the query is nothing but VALUES.
+    /// Returns the rows if the query is a bare VALUES list, or else null.
     private @Nullable List<List<Expr>> onlyValues() {
         if (query.range.size() != 1
                 || !(query.range.getFirst() instanceof RangeEntry.Values values)
@@ -218,8 +218,8 @@ final class QueryText {
         }
     }
 
-    /// One side of a set operation. What the analyzer put around it to convert its columns is left
-    /// out, and a set operation in it belongs to the present one.
+    /// Writes one operand of a set operation. Omits the subquery that the analyzer added to coerce
+    /// columns, and writes a nested set operation as part of the current one.
     private void arm(Query arm, boolean isSeen) {
         var inner = converted(arm);
         if (inner != null) {
@@ -234,7 +234,7 @@ final class QueryText {
         }
     }
 
-    /// The query of which this one only converts the columns, or null.
+    /// Returns the inner query if `arm` only coerces that query's columns, or else null.
     private static @Nullable Query converted(Query arm) {
         if (arm.range.size() != 1
                 || !(arm.range.getFirst() instanceof RangeEntry.Subquery entry)
@@ -261,7 +261,7 @@ final class QueryText {
                 && query.limit == null;
     }
 
-    /// The set operation that this one has on a side, or null.
+    /// Returns the set operation nested in one operand, or null.
     private static SetOperation.@Nullable Node inner(Query query, SetOperation side) {
         if (!(side instanceof SetOperation.Leaf(int entry))) {
             return (SetOperation.Node) side;

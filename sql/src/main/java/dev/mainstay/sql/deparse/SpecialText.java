@@ -5,7 +5,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
 
-/// Functions in the forms that SQL has for them, as `EXTRACT(year FROM d)`.
+/// Writes calls in SQL's special syntax, such as `EXTRACT(year FROM d)`.
 final class SpecialText {
 
     private final SqlWriter out;
@@ -18,7 +18,7 @@ final class SpecialText {
         this.arguments = arguments;
     }
 
-    /// False, and nothing written, if the function has no such form.
+    /// Writes the call. Returns false, and writes nothing, if the function has no special syntax.
     static boolean write(
             SqlWriter out, Expr.FunctionCall call, Procedure procedure, List<Expr> arguments) {
         return new SpecialText(out, call, arguments).write(procedure.name());
@@ -65,7 +65,7 @@ final class SpecialText {
         return true;
     }
 
-    /// Words, and arguments by their numbers.
+    /// Writes each string as it is, and for each integer the argument with that index.
     private void form(Object... parts) {
         for (var part : parts) {
             if (part instanceof Integer number) {

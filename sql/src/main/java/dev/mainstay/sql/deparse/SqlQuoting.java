@@ -4,10 +4,10 @@ import dev.mainstay.sql.seed.Seed;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Names and literals as SQL writes them.
+/// Quotes identifiers and string literals.
 public final class SqlQuoting {
 
-    /// Words that need quotes to be names.
+    /// The keywords that must be quoted as identifiers.
     private static final Set<String> KEYWORDS = new HashSet<>();
 
     static {
@@ -20,7 +20,7 @@ public final class SqlQuoting {
 
     private SqlQuoting() {}
 
-    /// The name, in quotes where it needs them.
+    /// Returns the identifier, quoted if necessary.
     public static String quote(String name) {
         return isPlain(name) && !KEYWORDS.contains(name)
                 ? name
@@ -43,7 +43,7 @@ public final class SqlQuoting {
         return !name.isEmpty();
     }
 
-    /// A string's literal, where backslashes are nothing special.
+    /// Returns a string literal in which backslashes are ordinary characters.
     public static String literal(String text) {
         return "'" + text.replace("'", "''") + "'";
     }

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The text as it grows, its indentation, and the queries inside of which it stands.
+/// The output buffer of the deparser, with the current indentation and the enclosing query levels.
 final class SqlWriter {
 
-    /// How far clauses are indented in a query, joins and the parts of CASE in a clause.
+    /// The indentation of a query's clauses; and, as `PART`, of joins and the parts of CASE.
     static final int CLAUSE = 8;
 
     static final int PART = 4;
 
-    /// Deeper indentation grows at half the pace, and begins anew at the double.
+    /// Beyond this depth, indentation grows more slowly and wraps around, as in PostgreSQL.
     private static final int DEEPEST = 40;
 
     final CurrentNames names;
@@ -28,7 +28,7 @@ final class SqlWriter {
     private @Nullable DeparseLevel level;
     private List<String> reserved = List.of();
 
-    /// Whether columns are shown with their table's name.
+    /// Whether columns are qualified with their table's name.
     private boolean isPrefixing;
 
     SqlWriter(CurrentNames names, Formats formats, DeparseStyle layout) {
@@ -60,7 +60,7 @@ final class SqlWriter {
         }
     }
 
-    /// An opening parenthesis that only the layout with all of them has.
+    /// Writes an opening parenthesis, except in the pretty style.
     void open() {
         add(layout.isSparing() ? "" : "(");
     }
@@ -69,10 +69,10 @@ final class SqlWriter {
         add(layout.isSparing() ? "" : ")");
     }
 
-    /// Begins a clause: on a new line, if the layout has lines.
+    /// Begins a clause, on a new line if the style is indented.
     ///
-    /// @param before,after how the indentation changes before and after the word
-    /// @param more further blanks for this line alone
+    /// @param before,after the change of indentation before and after the keyword
+    /// @param more extra blanks for this line only
     void clause(String word, int before, int after, int more) {
         if (!layout.isIndented()) {
             add(word);
@@ -88,7 +88,7 @@ final class SqlWriter {
         indent = Math.max(indent + after, 0);
     }
 
-    /// A clause of a query.
+    /// Begins a clause of a query.
     void clause(String word, int more) {
         clause(word, -CLAUSE, CLAUSE, more);
     }
@@ -107,10 +107,10 @@ final class SqlWriter {
         out.setLength(end);
     }
 
-    /// Writes an item of a list. If it does not fit into the line it gets a new one.
+    /// Writes an item of a list, on a new line if it does not fit.
     ///
-    /// @param isBroken a new line whatever its length
-    /// @return whether the item has several lines
+    /// @param isBroken whether to start a new line even if the item fits
+    /// @return whether the item spans several lines
     boolean item(boolean canBreak, boolean isBroken, Runnable work) {
         var outer = out;
         out = new StringBuilder();
@@ -132,7 +132,7 @@ final class SqlWriter {
         return item.indexOf("\n", startsLine ? 1 : 0) >= 0;
     }
 
-    /// What the work writes, without writing it.
+    /// Returns the text that `work` writes, without adding it to the output.
     String aside(Runnable work) {
         var outer = out;
         int outerIndent = indent;
@@ -144,7 +144,7 @@ final class SqlWriter {
         return text;
     }
 
-    /// Names that tables may not get.
+    /// Reserves names that no table may get.
     void reserve(List<String> taken) {
         reserved = taken;
     }
@@ -153,7 +153,7 @@ final class SqlWriter {
         level = inner;
     }
 
-    /// Columns are shown with `old` and `new`.
+    /// Enters a trigger's condition, in which columns are qualified with `old` and `new`.
     void enterTrigger(DeparseLevel inner) {
         level = inner;
         isPrefixing = true;
@@ -163,7 +163,7 @@ final class SqlWriter {
         return level;
     }
 
-    /// The query that is being written.
+    /// Returns the query level that is being written.
     DeparseLevel query() {
         return up(0);
     }
@@ -179,7 +179,7 @@ final class SqlWriter {
         return at;
     }
 
-    /// Whether columns can be named here.
+    /// Returns true if any table is in scope.
     boolean hasTables() {
         for (var at = level; at != null; at = at.parent) {
             if (!at.query.range.isEmpty()) {
@@ -193,12 +193,12 @@ final class SqlWriter {
         return isPrefixing;
     }
 
-    /// Writes a query inside of the present one; then all is as before.
+    /// Writes a subquery, and then restores the level and the indentation.
     void nested(Query query, Consumer<DeparseLevel> work) {
         var outerLevel = level;
         int outerIndent = indent;
         boolean outerPrefixing = isPrefixing;
-        // PostgreSQL counts the two hidden tables of a view, and so has prefixes everywhere.
+        // PostgreSQL counts the two hidden tables of a view, and so always qualifies columns.
         isPrefixing = true;
         var inner = new DeparseLevel(names, query, outerLevel, reserved);
         level = inner;

@@ -6,7 +6,7 @@ import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Subqueries in expressions.
+/// Writes subqueries in expressions.
 final class SubLinkText {
 
     private SubLinkText() {}
@@ -28,7 +28,7 @@ final class SubLinkText {
         out.add(isWrapped ? "))" : ")");
     }
 
-    /// Writes the left-hand side and answers the operator that compares it.
+    /// Writes the left-hand side, and returns the name of the comparison operator.
     private static String test(SqlWriter out, Expr test) {
         return switch (test) {
             case Expr.OperatorCall call -> {

@@ -6,7 +6,7 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.Window;
 import org.jspecify.annotations.Nullable;
 
-/// Windows: those of the WINDOW clause, and those behind OVER.
+/// Writes window definitions, in WINDOW and after OVER.
 final class WindowText {
 
     private WindowText() {}
@@ -28,7 +28,7 @@ final class WindowText {
         }
     }
 
-    /// The window's name, or its specification.
+    /// Writes the window's name, or its definition if it has no name.
     static void reference(SqlWriter out, Query query, int number) {
         var window = query.windows.get(number);
         if (window.name() == null) {
@@ -66,7 +66,7 @@ final class WindowText {
         out.add(")");
     }
 
-    /// Whether the window that this one builds on has an order, which then counts here too.
+    /// Returns true if the base window has an ORDER BY, which this window inherits.
     private static boolean isInherited(Query query, @Nullable String base) {
         return query.windows.stream()
                 .anyMatch(window ->

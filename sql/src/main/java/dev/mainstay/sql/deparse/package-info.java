@@ -1,6 +1,18 @@
-/// Analyzed expressions and queries as SQL again: what the catalog stores, and what
-/// `pg_get_viewdef` and its like show. Follows PostgreSQL's rules of parentheses, casts, names and
-/// line breaks, so that tools which compare definitions see what they know.
+/// Turns analyzed expressions and queries back into SQL, for the catalog to store and for functions
+/// such as `pg_get_viewdef`. It follows PostgreSQL's `ruleutils.c` in parentheses, casts, names and
+/// line breaks, so that tools which compare definitions see the text that they expect.
+///
+/// Start at [Deparser], then read [QueryText] and [ExpressionText].
+///
+/// **Entry and output:** [Deparser], [DeparseStyle], [SqlWriter], [SqlQuoting].
+///
+/// **Queries:** [QueryText], [CteText], [FromText], [GroupText], [ClauseText], [WindowText].
+///
+/// **Expressions:** [ExpressionText], [ColumnText], [LiteralText], [OperatorText], [CallText],
+/// [SpecialText], [OrderedSetText], [CastText], [SubLinkText], [Parenthesization].
+///
+/// **Names:** [DeparseLevel], [ColumnAliases], [ColumnOrder], [FieldNames], [CurrentNames],
+/// [ObjectNameText], [ObjectDescriptions].
 @NullMarked
 package dev.mainstay.sql.deparse;
 

@@ -46,7 +46,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// The single actions of ALTER TABLE.
+/// Parses one action of ALTER TABLE.
 final class AlterActionParser {
 
     private AlterActionParser() {}
@@ -314,7 +314,7 @@ final class AlterActionParser {
                 ReplicaIdentityKind.valueOf(t.take().toUpperCase(Locale.ROOT)), null);
     }
 
-    /// ENABLE, DISABLE and FORCE, of triggers, rules and row security.
+    /// Parses ENABLE, DISABLE and FORCE, for triggers, rules and row security.
     private static AlterTableCmd switched(Tokens t) {
         var what = new StringBuilder(t.take());
         while (t.is(ALWAYS) || t.is(REPLICA) || t.is(FORCE)) {
@@ -339,7 +339,7 @@ final class AlterActionParser {
         return words.toString().toUpperCase(Locale.ROOT);
     }
 
-    /// An action on an attribute of a composite type.
+    /// Parses an action on an attribute of a composite type.
     static AlterTableCmd attribute(Tokens t) {
         var word = t.peek();
         t.skip();

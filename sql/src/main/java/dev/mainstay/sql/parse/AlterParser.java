@@ -12,7 +12,7 @@ import dev.mainstay.sql.ast.SessionStmt.AlterSystemStmt;
 import dev.mainstay.sql.ast.Statement;
 import org.jspecify.annotations.Nullable;
 
-/// ALTER, by the kind of what is altered.
+/// Parses ALTER, by dispatching on the kind of object.
 final class AlterParser {
 
     private AlterParser() {}
@@ -53,7 +53,7 @@ final class AlterParser {
         };
     }
 
-    /// Kinds of which only the name, the schema and the owner can be altered here.
+    /// Parses ALTER of an object for which we support only RENAME TO, OWNER TO and SET SCHEMA.
     private static Statement named(Tokens t, ObjectType kind, int from) {
         var canBeMissing = kind == ObjectType.POLICY || kind == ObjectType.STATISTIC_EXT;
         var ifExists = canBeMissing && NameParser.ifExists(t);
@@ -77,7 +77,7 @@ final class AlterParser {
         return UnsupportedParser.read(t, "ALTER");
     }
 
-    /// RENAME TO, OWNER TO and SET SCHEMA; null if something else follows.
+    /// Parses RENAME TO, OWNER TO or SET SCHEMA. Returns null if something else follows.
     static @Nullable Statement common(
             Tokens t, ObjectType kind, ObjectWithArgs object, boolean ifExists) {
         if (t.accept(RENAME)) {

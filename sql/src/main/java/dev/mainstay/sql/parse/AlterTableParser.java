@@ -15,12 +15,12 @@ import dev.mainstay.sql.ast.TableStmt.AlterSeqStmt;
 import dev.mainstay.sql.ast.TableStmt.AlterTableStmt;
 import java.util.ArrayList;
 
-/// ALTER TABLE, and ALTER of other relations, which have the same actions.
+/// Parses ALTER TABLE, and ALTER of other relations, which have the same actions.
 final class AlterTableParser {
 
     private AlterTableParser() {}
 
-    /// From the relation's name on.
+    /// Parses the statement, starting at IF EXISTS or the relation's name.
     static Statement read(Tokens t, ObjectType kind) {
         var from = t.index();
         if (t.is(ALL, IN)) {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Cursors in PL/pgSQL: declared, opened, read.
+/// Parses PL/pgSQL's cursor declarations, OPEN, FETCH and MOVE.
 final class BlockCursorParser {
 
     private static final String ONE = "1";
@@ -70,7 +70,7 @@ final class BlockCursorParser {
         return new BlockStep.Open(cursor, isScroll, text.until(), null, List.of(), line);
     }
 
-    /// `(1, name := 2)`, or nothing.
+    /// Parses optional cursor arguments: `(1, name := 2)`.
     List<Option> arguments() {
         var arguments = new ArrayList<Option>();
         if (!t.accept(LPAREN)) {

@@ -6,7 +6,7 @@ import dev.mainstay.sql.ast.BlockStep;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// LOOP, WHILE, FOR and FOREACH of PL/pgSQL.
+/// Parses PL/pgSQL's LOOP, WHILE, FOR and FOREACH.
 final class BlockLoopParser {
 
     private static final String LOOP = "loop";

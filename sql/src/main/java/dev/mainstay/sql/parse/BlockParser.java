@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Blocks of PL/pgSQL with their variables and handlers.
+/// Parses PL/pgSQL blocks with their declarations and exception handlers.
 final class BlockParser {
 
     private static final TypeName REFCURSOR =
@@ -29,7 +29,7 @@ final class BlockParser {
         this.steps = new BlockStepParser(this.text, this);
     }
 
-    /// The whole code of a function.
+    /// Parses the whole body of a routine.
     static Block read(Tokens t, String text) {
         var blocks = new BlockParser(t, text);
         while (blocks.text.isSign("#")) {
@@ -40,7 +40,7 @@ final class BlockParser {
         return block;
     }
 
-    /// `#variable_conflict …`. What others do is only for debugging.
+    /// Parses a compiler option. Only `#variable_conflict` has an effect.
     private void option() {
         int location = t.location() + 1;
         t.skip();
@@ -57,7 +57,7 @@ final class BlockParser {
                 };
     }
 
-    /// `<<name>>`, or null.
+    /// Parses `<<name>>`. Returns null if there is no label.
     @Nullable String label() {
         if (!text.isSign("<<")) {
             return null;
@@ -98,7 +98,7 @@ final class BlockParser {
         return new Block(conflict, label, declarations, body, handlers, line);
     }
 
-    /// The label may be said again behind END.
+    /// Parses the optional label after END, which must match the opening label.
     void endLabel(@Nullable String label) {
         if (!t.is(SEMICOLON) && !t.is(EOF)) {
             int location = t.location();
@@ -160,7 +160,7 @@ final class BlockParser {
         return new Declaration(name, type, isRow, isConstant, isNotNull, value, null, line);
     }
 
-    /// `name%TYPE`, or the name before `%ROWTYPE`; null for all other types.
+    /// Parses `name%TYPE`, or the name before `%ROWTYPE`. Returns null for all other types.
     private @Nullable TypeName type() {
         int location = t.location();
         if (!t.peek().isTypeName()) {

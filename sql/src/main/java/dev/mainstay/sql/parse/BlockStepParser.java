@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// The steps of a block of PL/pgSQL.
+/// Parses the statements of a PL/pgSQL block.
 final class BlockStepParser {
 
     private static final Set<String> LEVELS =
@@ -165,7 +165,7 @@ final class BlockStepParser {
         return new BlockStep.Choice(operand, branches, otherwise, line);
     }
 
-    /// `text USING a, b`, from the text on.
+    /// Parses `text USING a, b`, starting at the text.
     Dynamic dynamic(String... ends) {
         var all = new ArrayList<>(List.of(ends));
         all.add("into");
@@ -222,7 +222,7 @@ final class BlockStepParser {
         return new BlockStep.Return(text.until(), line);
     }
 
-    /// Then `query` is a variable.
+    /// Returns true if the token after `RETURN query` shows that `query` is a variable.
     private static boolean isOperator(Token next) {
         return switch (next) {
             case SEMICOLON, DOT, PLUS, MINUS, STAR, SLASH, OP, TYPECAST, LBRACKET, EQUALS -> true;

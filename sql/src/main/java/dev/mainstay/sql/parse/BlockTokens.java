@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The tokens of PL/pgSQL, whose words are no keywords of SQL, and the pieces of SQL between them.
+/// Reads PL/pgSQL from [Tokens]: matches its keywords, which SQL does not have, and cuts out the
+/// embedded SQL as text.
 final class BlockTokens {
 
     final Tokens t;
     private final String text;
 
-    /// Where the last line that was asked for begins, and its number.
+    /// The start and the number of the line that [#line] found last.
     private int lineStart;
 
     private int line = 1;
@@ -25,7 +26,7 @@ final class BlockTokens {
         this.text = text;
     }
 
-    /// The line of the present token.
+    /// Returns the line of the current token.
     int line() {
         int location = t.location();
         if (location < lineStart) {
@@ -66,7 +67,7 @@ final class BlockTokens {
         return t.is(OP) && t.value().equals(sign);
     }
 
-    /// A name, or a word that is one here.
+    /// Consumes an identifier or any keyword.
     String name() {
         boolean isName =
                 !t.is(EOF)
@@ -80,7 +81,8 @@ final class BlockTokens {
         return t.take();
     }
 
-    /// The text up to one of these tokens outside of all parentheses, or to the semicolon.
+    /// Consumes and returns the text up to a semicolon or one of these tokens, outside all
+    /// parentheses.
     String until(Token... ends) {
         return until(() -> {
             for (var end : ends) {
@@ -120,7 +122,7 @@ final class BlockTokens {
         }
     }
 
-    /// How the present token changes the depth.
+    /// Returns how the current token changes the nesting depth.
     private int step() {
         return switch (t.peek()) {
             case LPAREN, LBRACKET, CASE -> 1;
@@ -129,7 +131,7 @@ final class BlockTokens {
         };
     }
 
-    /// Whether a token stands before the word, outside of parentheses.
+    /// Returns true if `wanted` occurs before `word`, outside parentheses.
     boolean comesBefore(Token wanted, String word) {
         int begin = t.index();
         skip(() -> t.is(wanted) || isWord(word));
@@ -138,7 +140,8 @@ final class BlockTokens {
         return isThere;
     }
 
-    /// A statement of SQL; `INTO` is taken out of it, so that all else keeps its place.
+    /// An embedded SQL statement. Its INTO clause is replaced by blanks, so that positions stay
+    /// valid.
     record Statement(String text, @Nullable Into into) {}
 
     Statement statement() {
@@ -178,7 +181,7 @@ final class BlockTokens {
         return at > 0 && t.kind(at - 1) == MERGE;
     }
 
-    /// From INTO on.
+    /// Parses an INTO clause.
     Into into() {
         t.expect(INTO);
         boolean isStrict = acceptWord("strict");
@@ -193,7 +196,7 @@ final class BlockTokens {
         return targets;
     }
 
-    /// `a`, `a.b`, `a[1].c`.
+    /// Consumes an assignment target, such as `a`, `a.b` or `a[1].c`.
     String target() {
         int from = t.location();
         if (t.is(PARAM)) {
@@ -213,7 +216,7 @@ final class BlockTokens {
         return text.substring(from, t.lastEnd());
     }
 
-    /// Whether `target :=` stands here.
+    /// Returns true if an assignment begins at the current token.
     boolean isAssignment() {
         var next = t.peek(1);
         if (next == COLON_EQUALS || next == EQUALS) {

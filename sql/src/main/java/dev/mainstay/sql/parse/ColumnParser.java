@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Columns as CREATE TABLE, ALTER TABLE and CREATE DOMAIN define them.
+/// Parses column definitions, in CREATE TABLE, ALTER TABLE and CREATE DOMAIN.
 final class ColumnParser {
 
-    /// What stands behind a column's type.
+    /// The collation and the constraints after a column's type.
     record Qualifiers(@Nullable CollateClause collation, List<Constraint> constraints) {}
 
     private ColumnParser() {}
@@ -45,7 +45,7 @@ final class ColumnParser {
                 name, null, null, null, rest.collation, rest.constraints, List.of(), location);
     }
 
-    /// `OPTIONS (name 'value', …)`; with ADD, SET or DROP before each where they are altered.
+    /// Parses `OPTIONS (name 'value', …)`. In ALTER, each option may begin with ADD, SET or DROP.
     static List<DefElem> genericOptions(Tokens t) {
         t.expect(OPTIONS, LPAREN);
         var list = new ArrayList<DefElem>();

@@ -7,14 +7,14 @@ import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.error.SqlException;
 import java.util.List;
 
-/// DEFERRABLE and its like behind a column's constraint, which they belong to. One object for each
-/// constraint remembers what was said.
+/// Parses DEFERRABLE and INITIALLY after a column constraint. Each constraint gets its own
+/// instance, which detects repeated clauses.
 final class ConstraintAttributes {
 
     private boolean isDeferrabilitySet;
     private boolean isTimeSet;
 
-    /// Takes the attribute that stands here into the last of `constraints`; false if there is none.
+    /// Parses one attribute into the last of `constraints`. Returns false if no attribute follows.
     boolean read(Tokens t, List<Constraint> constraints) {
         var location = t.location();
         if (t.is(DEFERRABLE) || t.is(NOT, DEFERRABLE)) {

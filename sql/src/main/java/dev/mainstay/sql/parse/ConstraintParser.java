@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Constraints of columns, tables and domains.
+/// Parses constraints of columns, tables and domains.
 final class ConstraintParser {
 
     /// Which attributes a kind of constraint can have.
@@ -29,7 +29,7 @@ final class ConstraintParser {
 
     private ConstraintParser() {}
 
-    /// Whether a table's constraint begins here.
+    /// Returns true if a table constraint begins at the current token.
     static boolean isTables(Tokens t) {
         return switch (t.peek()) {
             case CONSTRAINT, CHECK, UNIQUE, PRIMARY, FOREIGN -> true;
@@ -38,7 +38,7 @@ final class ConstraintParser {
         };
     }
 
-    /// A table's constraint.
+    /// Parses a table constraint.
     static Constraint ofTable(Tokens t) {
         var location = t.location();
         var name = DefinitionParser.name(t, CONSTRAINT);
@@ -134,7 +134,7 @@ final class ConstraintParser {
         return index(t, type, name, columns, List.of(), null, isNotDistinct, allowed, location);
     }
 
-    /// What all constraints with an index have in common, from INCLUDE on.
+    /// Parses the clauses that all constraints with an index share, starting at INCLUDE.
     private static Constraint index(
             Tokens t,
             ConstrType type,
@@ -228,12 +228,12 @@ final class ConstraintParser {
                 location);
     }
 
-    /// What ALTER CONSTRAINT sets.
+    /// Parses the attributes of ALTER CONSTRAINT.
     static Attributes altered(Tokens t) {
         return attributes(t, OF_ALTER);
     }
 
-    /// Of CREATE CONSTRAINT TRIGGER; all other triggers have none.
+    /// Parses the attributes of CREATE CONSTRAINT TRIGGER. Other triggers have none.
     static Attributes ofTrigger(Tokens t, boolean isConstraint) {
         return isConstraint ? attributes(t, OF_TRIGGER) : Attributes.NONE;
     }
@@ -297,13 +297,13 @@ final class ConstraintParser {
         }
     }
 
-    /// UNIQUE or PRIMARY KEY of a column.
+    /// Parses UNIQUE or PRIMARY KEY as a column constraint.
     private static Constraint key(
             Tokens t, ConstrType type, @Nullable String name, boolean isNotDistinct, int location) {
         return index(t, type, name, List.of(), List.of(), null, isNotDistinct, null, location);
     }
 
-    /// The next constraint of a column, or null if none begins here.
+    /// Parses the next column constraint. Returns null if none follows.
     static @Nullable Constraint ofColumn(Tokens t) {
         var location = t.location();
         var name = DefinitionParser.name(t, CONSTRAINT);
@@ -354,7 +354,7 @@ final class ConstraintParser {
         };
     }
 
-    /// ALWAYS or BY DEFAULT.
+    /// Parses ALWAYS or BY DEFAULT.
     static IdentityKind generatedWhen(Tokens t) {
         if (t.accept(ALWAYS)) {
             return IdentityKind.ALWAYS;
@@ -378,7 +378,7 @@ final class ConstraintParser {
         return generated(ConstrType.GENERATED, name, value.rawExpr(), when, List.of(), location);
     }
 
-    /// An identity column, from the options of its sequence on.
+    /// Parses an identity column, starting at the options of its sequence.
     static Constraint identity(Tokens t, @Nullable String name, IdentityKind when, int location) {
         List<DefElem> options = List.of();
         if (t.accept(LPAREN)) {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// COPY.
+/// Parses COPY.
 final class CopyParser {
 
     private CopyParser() {}
@@ -85,7 +85,7 @@ final class CopyParser {
         }
     }
 
-    /// An option in the old style, without parentheses.
+    /// Parses an option in the old syntax, without parentheses.
     private static @Nullable DefElem option(Tokens t) {
         var location = t.location();
         return switch (t.peek()) {

@@ -21,12 +21,12 @@ import java.util.EnumSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// CREATE TABLE with its many forms, and CREATE MATERIALIZED VIEW.
+/// Parses all forms of CREATE TABLE, and CREATE MATERIALIZED VIEW.
 final class CreateTableParser {
 
     private CreateTableParser() {}
 
-    /// From TABLE on.
+    /// Parses CREATE TABLE, starting at TABLE.
     static Statement create(Tokens t, Persistence persistence) {
         t.expect(TABLE);
         var ifNotExists = NameParser.ifNotExists(t);
@@ -58,7 +58,7 @@ final class CreateTableParser {
         return finish(t, table, elements, parents, null, null, ifNotExists);
     }
 
-    /// Whether CREATE TABLE AS goes on here: with a list of names, or with what follows one.
+    /// Returns true if the tokens after the table's name continue a CREATE TABLE AS.
     private static boolean isAs(Tokens t) {
         return switch (t.peek()) {
             case AS, USING, WITH, WITHOUT, ON, TABLESPACE -> true;
@@ -164,7 +164,7 @@ final class CreateTableParser {
         return new CreateTableAsStmt(query, into, ObjectType.TABLE, false, ifNotExists);
     }
 
-    /// WITH DATA, WITH NO DATA or nothing.
+    /// Parses an optional WITH [NO] DATA. Returns false for NO DATA.
     static boolean withData(Tokens t) {
         if (!t.accept(WITH)) {
             return true;
@@ -174,7 +174,7 @@ final class CreateTableParser {
         return !isWithout;
     }
 
-    /// From MATERIALIZED on.
+    /// Parses CREATE MATERIALIZED VIEW, starting at MATERIALIZED.
     static Statement createMaterialized(Tokens t, Persistence persistence) {
         t.expect(MATERIALIZED, VIEW);
         var ifNotExists = NameParser.ifNotExists(t);

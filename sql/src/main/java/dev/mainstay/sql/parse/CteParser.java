@@ -12,7 +12,7 @@ import dev.mainstay.sql.ast.PreparableStmt.CteSearchClause;
 import dev.mainstay.sql.ast.PreparableStmt.WithClause;
 import java.util.ArrayList;
 
-/// The WITH clause.
+/// Parses the WITH clause.
 final class CteParser {
 
     private CteParser() {}

@@ -17,12 +17,12 @@ import dev.mainstay.sql.ast.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Databases, schemas and extensions.
+/// Parses statements about databases, schemas and extensions.
 final class DatabaseParser {
 
     private DatabaseParser() {}
 
-    /// From DATABASE on.
+    /// Parses CREATE DATABASE, starting at DATABASE.
     static CreatedbStmt create(Tokens t) {
         t.expect(DATABASE);
         var name = NameParser.column(t);
@@ -30,7 +30,7 @@ final class DatabaseParser {
         return new CreatedbStmt(name, options(t));
     }
 
-    /// Options as CREATE DATABASE has them: `name [=] value`, without commas.
+    /// Parses database options: `name [=] value`, without commas.
     private static List<DefElem> options(Tokens t) {
         var options = new ArrayList<DefElem>();
         while (true) {
@@ -66,7 +66,7 @@ final class DatabaseParser {
         };
     }
 
-    /// From the name on.
+    /// Parses DROP DATABASE, starting after DATABASE.
     static DropdbStmt drop(Tokens t) {
         var ifExists = NameParser.ifExists(t);
         var name = NameParser.column(t);
@@ -83,7 +83,7 @@ final class DatabaseParser {
         return new DropdbStmt(name, ifExists, options);
     }
 
-    /// From the name on.
+    /// Parses ALTER DATABASE, starting at the name.
     static Statement alter(Tokens t) {
         var location = t.location();
         var name = NameParser.column(t);
@@ -107,7 +107,7 @@ final class DatabaseParser {
         return new AlterDatabaseStmt(name, options(t));
     }
 
-    /// From SCHEMA on.
+    /// Parses CREATE SCHEMA, starting at SCHEMA.
     static CreateSchemaStmt createSchema(Tokens t) {
         t.expect(SCHEMA);
         var ifNotExists = NameParser.ifNotExists(t);
@@ -125,7 +125,7 @@ final class DatabaseParser {
         return new CreateSchemaStmt(name, owner, elements, ifNotExists);
     }
 
-    /// From EXTENSION on.
+    /// Parses CREATE EXTENSION, starting at EXTENSION.
     static CreateExtensionStmt createExtension(Tokens t) {
         t.expect(EXTENSION);
         var ifNotExists = NameParser.ifNotExists(t);

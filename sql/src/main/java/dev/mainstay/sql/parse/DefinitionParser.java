@@ -19,7 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Options with values, as in `WITH (fillfactor = 70)`, and other small parts of definitions.
+/// Parses options such as `WITH (fillfactor = 70)`, and other small clauses that DDL statements
+/// share.
 final class DefinitionParser {
 
     private DefinitionParser() {}
@@ -41,12 +42,12 @@ final class DefinitionParser {
         return list(t, false);
     }
 
-    /// The same, where names may have a prefix, as `toast.fillfactor`.
+    /// Parses storage parameters, whose names may have a prefix: `(toast.fillfactor = 70)`.
     static List<DefElem> storage(Tokens t) {
         return list(t, true);
     }
 
-    /// `WITH (…)` or nothing.
+    /// Parses an optional `WITH (…)`.
     static List<DefElem> withStorage(Tokens t) {
         return t.is(WITH, LPAREN) ? skipThen(t) : List.of();
     }
@@ -95,7 +96,7 @@ final class DefinitionParser {
         return (t.is(PLUS) || t.is(MINUS)) && (t.peek(1) == ICONST || t.peek(1) == FCONST);
     }
 
-    /// A number with a sign or without one.
+    /// Parses a number with an optional sign.
     static Constant number(Tokens t) {
         var isNegative = t.accept(MINUS);
         if (!isNegative) {
@@ -118,7 +119,7 @@ final class DefinitionParser {
         return isNegative ? -value : value;
     }
 
-    /// TEMPORARY, UNLOGGED or nothing, as the persistence of what is made.
+    /// Parses an optional TEMPORARY or UNLOGGED.
     static Persistence persistence(Tokens t) {
         switch (t.peek()) {
             case TEMPORARY, TEMP -> {
@@ -148,12 +149,12 @@ final class DefinitionParser {
         return next == TABLE || next.isColumnName();
     }
 
-    /// What SELECT INTO makes.
+    /// Returns the target of SELECT INTO.
     static IntoClause into(RangeVar table) {
         return new IntoClause(table, List.of(), null, List.of(), OnCommitAction.NOOP, null, false);
     }
 
-    /// A name and a type, perhaps with a collation.
+    /// Parses a name, a type and an optional collation.
     static ColumnDef plainColumn(Tokens t) {
         var location = t.location();
         var name = NameParser.column(t);
@@ -161,13 +162,13 @@ final class DefinitionParser {
         return new ColumnDef(name, type, null, null, collation(t), List.of(), List.of(), location);
     }
 
-    /// COLLATE … or nothing.
+    /// Parses an optional COLLATE clause.
     static @Nullable CollateClause collation(Tokens t) {
         var location = t.location();
         return t.accept(COLLATE) ? new CollateClause(null, NameParser.any(t), location) : null;
     }
 
-    /// The name behind `word`, or null if that is not there.
+    /// Parses `word name`. Returns null if `word` does not follow.
     static @Nullable String name(Tokens t, Token word) {
         return t.accept(word) ? NameParser.column(t) : null;
     }
@@ -188,7 +189,7 @@ final class DefinitionParser {
         return isDelete ? OnCommitAction.DELETE_ROWS : OnCommitAction.PRESERVE_ROWS;
     }
 
-    /// The options of a sequence, one after the other.
+    /// Parses all options of a sequence.
     static List<DefElem> sequence(Tokens t) {
         var list = new ArrayList<DefElem>();
         for (var option = sequenceOption(t); option != null; option = sequenceOption(t)) {
@@ -205,7 +206,7 @@ final class DefinitionParser {
         };
     }
 
-    /// The next option of a sequence, or null.
+    /// Parses the next option of a sequence. Returns null if none follows.
     static @Nullable DefElem sequenceOption(Tokens t) {
         var location = t.location();
         return switch (t.peek()) {

@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// INSERT, UPDATE, DELETE and MERGE.
+/// Parses INSERT, UPDATE, DELETE and MERGE.
 final class DmlParser {
 
     private DmlParser() {}
@@ -72,7 +72,7 @@ final class DmlParser {
         return columns;
     }
 
-    /// A column that is written to, or a part of it.
+    /// Parses a target column with its subscripts and fields.
     private static ResTarget column(Tokens t) {
         var location = t.location();
         var name = NameParser.column(t);
@@ -149,7 +149,7 @@ final class DmlParser {
         return new UpdateStmt(table, assignments, where(t), from, returning(t), with);
     }
 
-    /// The changed table. SET begins the next clause, unless AS stands before it.
+    /// Parses the target table with its alias. SET is an alias only after AS.
     private static RangeVar target(Tokens t) {
         var table = FromParser.relation(t);
         return t.accept(AS) || (t.peek().isColumnName() && !t.is(SET))

@@ -17,13 +17,13 @@ import dev.mainstay.sql.ast.Expression.TypeCast;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Operators and their precedence: the grammar's `a_expr` and `b_expr`.
+/// Parses operators by their precedence: the grammar's `a_expr` and `b_expr`.
 ///
-/// Precedence climbing: an operand takes all operators that bind tighter than the `floor` it is
-/// asked for. Chains are loops, only nesting is recursion.
+/// The method is precedence climbing: an operand consumes all following operators that bind tighter
+/// than `floor`. Chains of operators are loops, so only nesting uses the stack.
 final class ExpressionParser {
 
-    /// How tightly operators bind; [Token#infix] has one of these.
+    /// The precedence levels, loosest first. [Token#infix] returns one of them.
     static final int OR_LEVEL = 1;
 
     static final int AND_LEVEL = 2;
@@ -42,17 +42,17 @@ final class ExpressionParser {
 
     private ExpressionParser() {}
 
-    /// Any expression.
+    /// Parses any expression: `a_expr`.
     static Expression any(Tokens t) {
         return climb(t, 0, false);
     }
 
-    /// One that may stand where AND, IN and their like mean something else: `b_expr`.
+    /// Parses a `b_expr`: an expression in a position where AND, IN and similar keywords end it.
     static Expression restricted(Tokens t) {
         return climb(t, 0, true);
     }
 
-    /// Expressions with commas between them.
+    /// Parses a comma-separated list of expressions.
     static List<Expression> list(Tokens t) {
         var first = any(t);
         if (!t.is(COMMA)) {
@@ -73,7 +73,7 @@ final class ExpressionParser {
         return expression;
     }
 
-    /// The expression that goes on behind its first operand.
+    /// Parses the rest of an expression whose first operand is already parsed.
     static Expression follow(Tokens t, Expression first) {
         return follow(t, first, 0, false);
     }
@@ -91,8 +91,8 @@ final class ExpressionParser {
             }
             var from = t.index();
             left = infix(t, left, level, isRestricted);
-            // Comparisons and their like do not chain; but those that end with a word or a
-            // parenthesis, as IS NULL, can be followed by one.
+            // Comparisons do not chain, unless the first ends with a keyword or a parenthesis, like
+            // IS NULL.
             refused =
                     level >= IS_LEVEL && level <= LIKE_LEVEL && PredicateParser.isOpen(t, from)
                             ? level
@@ -100,7 +100,7 @@ final class ExpressionParser {
         }
     }
 
-    /// How tightly the present token binds as an infix operator; 0 if it is none.
+    /// Returns the precedence of the current token as an infix operator, or 0.
     private static int level(Tokens t, boolean isRestricted) {
         var token = t.peek();
         var level = token.infix();
@@ -124,8 +124,8 @@ final class ExpressionParser {
                 || token == SIMILAR;
     }
 
-    /// Whether the present word, which could be an operator, names a result column instead, as in
-    /// `SELECT 1 is, 2 at`: nothing follows that an operator needs.
+    /// Returns true if the current keyword is a column alias and not an operator, as in `SELECT 1
+    /// is, 2 at`.
     private static boolean isLabel(Tokens t) {
         return switch (t.peek()) {
             case AT -> t.peek(1) != TIME;
@@ -183,7 +183,7 @@ final class ExpressionParser {
         return OperandParser.read(t, isRestricted);
     }
 
-    /// `-x`. Literals take the sign.
+    /// Builds `-x`. A numeric literal absorbs the sign.
     static Expression negate(Expression expression, int location) {
         if (expression instanceof AConst(Constant val, _)) {
             if (val instanceof IntegerValue(int i)) {
@@ -253,7 +253,7 @@ final class ExpressionParser {
         return new AExpr(AExprKind.OP, name, left, right, location);
     }
 
-    /// The right-hand side of an operator of this level.
+    /// Parses the right operand of an operator of this precedence.
     static Expression right(Tokens t, int level, boolean isRestricted) {
         return climb(t, level, isRestricted);
     }

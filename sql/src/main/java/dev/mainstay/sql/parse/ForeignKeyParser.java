@@ -7,12 +7,12 @@ import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
 import java.util.List;
 
-/// What follows REFERENCES.
+/// Parses the REFERENCES clause of a foreign key.
 final class ForeignKeyParser {
 
     private ForeignKeyParser() {}
 
-    /// A foreign key, from the referenced table on.
+    /// Parses the clause, starting at the referenced table.
     static ForeignKey read(Tokens t, List<String> columns) {
         var table = NameParser.relation(t);
         var referenced = NameParser.optionalColumns(t);

@@ -18,12 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// FROM: tables, subqueries, functions and joins of them.
+/// Parses the items of FROM: tables, subqueries, functions and joins.
 final class FromParser {
 
     private FromParser() {}
 
-    /// Items with commas between them.
+    /// Parses a comma-separated list of items.
     static List<TableRef> list(Tokens t) {
         var first = read(t);
         if (!t.is(COMMA)) {
@@ -37,7 +37,7 @@ final class FromParser {
         return list;
     }
 
-    /// One item, with all joins.
+    /// Parses one item with all its joins.
     static TableRef read(Tokens t) {
         t.enter();
         var item = joins(t, item(t));
@@ -87,7 +87,7 @@ final class FromParser {
         if (isNatural) {
             return join(type, true, left, right, null);
         }
-        // Without a condition yet, a further join belongs to the right-hand side.
+        // Until the condition appears, further joins belong to the right operand.
         right = joins(t, right);
         if (t.accept(ON)) {
             return join(type, false, left, right, ExpressionParser.any(t));
@@ -107,7 +107,7 @@ final class FromParser {
         return new JoinExpr(type, isNatural, left, right, List.of(), null, condition, null);
     }
 
-    /// An item without a join, unless it is in parentheses.
+    /// Parses a table, a function, or a subquery or join in parentheses.
     private static TableRef item(Tokens t) {
         if (t.is(LPAREN)) {
             return parentheses(t);
@@ -127,7 +127,7 @@ final class FromParser {
             return function(t, false);
         }
         if (!t.peek().isColumnName() && t.peek().isTypeName()) {
-            // Only a function could be meant.
+            // This keyword can only name a function, so the error is at the next token.
             t.skip();
             throw t.syntaxError();
         }
@@ -162,7 +162,7 @@ final class FromParser {
         return t.kind(i + 1) == LPAREN;
     }
 
-    /// A subquery or a join.
+    /// Parses a subquery or a join in parentheses.
     private static TableRef parentheses(Tokens t) {
         var location = t.location();
         if (SelectParser.isStart(t.peek(1))) {
@@ -174,8 +174,8 @@ final class FromParser {
         return isQuery(t) ? subquery(t, false, SelectParser.inParentheses(t), location) : joined(t);
     }
 
-    /// Whether the present parentheses, which have a query in their midst, are a query as a whole,
-    /// and not a join that begins with one.
+    /// Returns true if the nested parentheses at the current token hold one query, and not a join
+    /// that begins with a subquery.
     private static boolean isQuery(Tokens t) {
         var i = t.index();
         while (t.kind(i + 1) == LPAREN) {
@@ -190,7 +190,7 @@ final class FromParser {
         return open == 0;
     }
 
-    /// The end of the parentheses that are open at `from`.
+    /// Returns the index of the token that closes the parenthesis open at `from`.
     private static int close(Tokens t, int from) {
         var depth = 1;
         var i = from;
@@ -244,7 +244,7 @@ final class FromParser {
         return new RangeSubselect(isLateral, query, alias);
     }
 
-    /// A table with ONLY or `*`: the grammar's `relation_expr`.
+    /// Parses a table name with an optional ONLY or `*`: the grammar's `relation_expr`.
     static RangeVar relation(Tokens t) {
         if (t.accept(ONLY)) {
             var isWrapped = t.accept(LPAREN);
@@ -322,7 +322,7 @@ final class FromParser {
         return new RangeFunction(isLateral, hasOrdinality, isRowsFrom, functions, alias, columns);
     }
 
-    /// A call without FILTER, OVER and their like.
+    /// Parses a call without WITHIN GROUP, FILTER or OVER.
     static Expression call(Tokens t) {
         var location = t.location();
         var special = SpecialFormParser.read(t);

@@ -11,17 +11,17 @@ import dev.mainstay.sql.ast.WindowDef;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Calls of functions, with what may follow them: FILTER, WITHIN GROUP and OVER.
+/// Parses function calls, with WITHIN GROUP, FILTER and OVER.
 final class FunctionCallParser {
 
     private FunctionCallParser() {}
 
-    /// A call that the grammar makes of something else.
+    /// Builds a call of a `pg_catalog` function, for syntax that the parser rewrites to one.
     static FuncCall system(String name, List<Expression> args, int location) {
         return new FuncCall(List.of("pg_catalog", name), args, location);
     }
 
-    /// A call that is written in a form of SQL's own.
+    /// Builds a call that was written in SQL's special syntax.
     static FuncCall special(String name, List<Expression> args, int location) {
         return new FuncCall(
                 List.of("pg_catalog", name),
@@ -41,8 +41,8 @@ final class FunctionCallParser {
         return token == NFC || token == NFD || token == NFKC || token == NFKD;
     }
 
-    /// The call of `name`, from its parenthesis on; or a literal whose type has modifiers, as
-    /// `name(1) '…'`.
+    /// Parses a call of `name`, starting at the parenthesis; or a typed literal such as `name(1)
+    /// '…'`.
     static Expression call(Tokens t, List<String> name, int location) {
         var call = application(t, name, location);
         if (t.is(SCONST)) {
@@ -64,7 +64,7 @@ final class FunctionCallParser {
         return TypeNameParser.literal(t, call.funcname(), call.args(), call.location());
     }
 
-    /// `name(…)` without what may follow.
+    /// Parses the parenthesized arguments of a call, and nothing after them.
     static FuncCall application(Tokens t, List<String> name, int location) {
         t.expect(LPAREN);
         if (t.accept(RPAREN)) {
@@ -111,7 +111,7 @@ final class FunctionCallParser {
                 location);
     }
 
-    /// Arguments with commas between them, at least one.
+    /// Parses one or more comma-separated arguments.
     static List<Expression> arguments(Tokens t) {
         var args = new ArrayList<Expression>();
         do {

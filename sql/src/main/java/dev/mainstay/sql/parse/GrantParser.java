@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// GRANT, REVOKE and ALTER DEFAULT PRIVILEGES.
+/// Parses GRANT, REVOKE and ALTER DEFAULT PRIVILEGES.
 final class GrantParser {
 
     private record Target(GrantTargetType type, ObjectType kind, List<ObjectWithArgs> objects) {}
@@ -115,7 +115,7 @@ final class GrantParser {
         return NameParser.role(t);
     }
 
-    /// Privileges or roles; empty for ALL.
+    /// Parses a list of privileges or roles. Returns an empty list for ALL.
     private static List<AccessPriv> privileges(Tokens t) {
         if (t.accept(ALL)) {
             t.accept(PRIVILEGES);
@@ -186,7 +186,7 @@ final class GrantParser {
         return kind;
     }
 
-    /// From DEFAULT on.
+    /// Parses ALTER DEFAULT PRIVILEGES, starting at DEFAULT.
     static AlterDefaultPrivilegesStmt defaults(Tokens t) {
         t.expect(DEFAULT, PRIVILEGES);
         var options = new ArrayList<DefElem>();

@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// CREATE INDEX and the elements of indexes.
+/// Parses CREATE INDEX, and index elements in other statements.
 final class IndexParser {
 
     private IndexParser() {}
 
-    /// From UNIQUE or INDEX on.
+    /// Parses CREATE INDEX, starting at UNIQUE or INDEX.
     static IndexStmt create(Tokens t) {
         var isUnique = t.accept(UNIQUE);
         t.expect(INDEX);
@@ -64,7 +64,7 @@ final class IndexParser {
         return list;
     }
 
-    /// A column or an expression that an index or a partitioning key is made of.
+    /// A column or an expression in an index or a partition key.
     record Key(@Nullable String name, @Nullable Expression expr) {}
 
     static Key key(Tokens t) {

@@ -3,17 +3,18 @@ package dev.mainstay.sql.parse;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// What is known of each [Token], and which one a word is.
+/// The tables behind [Token]: each token's spelling, keyword category and precedence, and a hash
+/// table to look up keywords.
 final class Keywords {
 
-    /// Uses of a word, as bits of [#USES].
+    /// The ways in which a word may be used, as bits of [#USES].
     static final int WORD = 1;
 
     static final int COLUMN = 2;
     static final int TYPE = 4;
     static final int LABEL = 8;
 
-    /// Words that name nothing. These classes are those of `pg_get_keywords()`.
+    /// The reserved keywords. This and the next two categories are those of `pg_get_keywords()`.
     private static final String RESERVED =
             """
             all analyse analyze and any array as asc asymmetric both case cast check collate
@@ -25,7 +26,7 @@ final class Keywords {
             trailing true union unique user using variadic when where window with
             """;
 
-    /// Words that name no types and no functions.
+    /// Keywords that may name a column, but no type or function.
     private static final String COLUMNS =
             """
             between bigint bit boolean char character coalesce dec decimal exists extract float
@@ -35,7 +36,7 @@ final class Keywords {
             xmlforest xmlnamespaces xmlparse xmlpi xmlroot xmlserialize xmltable
             """;
 
-    /// Words that name only types and functions.
+    /// Keywords that may name only a type or a function.
     private static final String TYPES =
             """
             authorization binary collation concurrently cross current_schema freeze full ilike
@@ -43,7 +44,7 @@ final class Keywords {
             tablesample verbose
             """;
 
-    /// Words that name a result column only behind AS.
+    /// Keywords that may be a column alias only after AS.
     private static final String WITH_AS =
             """
             array as char character create day except fetch filter for from grant group having
@@ -53,7 +54,7 @@ final class Keywords {
 
     private static final String SIGNS = ", ; : . ( ) [ ] + - * / % ^ < > = <= >= <> :: .. := =>";
 
-    /// All three by the ordinals of tokens.
+    /// These three tables are indexed by a token's ordinal.
     static final String[] WORDS = words();
 
     static final int[] USES = uses();
@@ -143,7 +144,7 @@ final class Keywords {
         return signs;
     }
 
-    /// The kind of a single character.
+    /// Returns the token for a single character.
     static Token sign(char c) {
         return c < BY_SIGN.length ? BY_SIGN[c] : Token.OTHER;
     }
@@ -174,8 +175,8 @@ final class Keywords {
         return (hash ^ hash >>> 11) & SIZE - 1;
     }
 
-    /// The keyword between `from` and `to`, or null. `hash` is that of its characters, each with
-    /// the bit 0x20 set.
+    /// Returns the keyword between `from` and `to`, or null. `hash` is the hash of its characters,
+    /// each with the bit 0x20 set.
     static @Nullable Token find(String text, int from, int to, int hash) {
         for (var slot = slot(hash); ; slot = slot + 1 & SIZE - 1) {
             var token = BY_HASH[slot];

@@ -5,8 +5,8 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.nio.charset.StandardCharsets;
 
-/// Splits a text into [Tokens] by the rules of PostgreSQL's scanner. An error ends the tokens and
-/// is thrown when the parser arrives there, so that an earlier one of the grammar comes first.
+/// Splits a text into [Tokens] by the rules of PostgreSQL's `scan.l`. A lexical error ends the
+/// token list, and is thrown only when the parser gets there, so that an earlier syntax error wins.
 final class Lexer {
 
     private static final int LETTER = 1;
@@ -15,7 +15,7 @@ final class Lexer {
     private static final int BLANK = 8;
     private static final byte[] CLASSES = new byte[128];
 
-    /// The bytes that an identifier may have.
+    /// The maximum length of an identifier, in bytes.
     private static final int LONGEST_NAME = 63;
 
     static {
@@ -31,7 +31,7 @@ final class Lexer {
     private final QuoteScanner strings;
     private int at;
 
-    /// Up to here each character is known to be an operator of its own.
+    /// Up to this offset, each character is known to be a separate operator.
     private int signsEnd;
 
     private Lexer(String text) {
@@ -66,7 +66,7 @@ final class Lexer {
         return at + ahead < length ? text.charAt(at + ahead) : '\0';
     }
 
-    /// Adds the next token; false at the end.
+    /// Adds the next token. Returns false at the end of the text.
     private boolean next() {
         at = strings.skipBlanks(at);
         if (at >= length) {
@@ -97,7 +97,7 @@ final class Lexer {
         at = end;
     }
 
-    /// `E'…'`, `B'…'`, `X'…'`, `N'…'`, `U&'…'` and `U&"…"`.
+    /// Scans `E'…'`, `B'…'`, `X'…'`, `N'…'`, `U&'…'` or `U&"…"`. Returns false if none begins here.
     private boolean isPrefixOfString(char c) {
         var next = peek(1);
         if (next == '\'') {
@@ -354,8 +354,9 @@ final class Lexer {
         }
     }
 
-    /// The longest run of operator characters, cut before a comment; a `+` or `-` at its end counts
-    /// only if some character before it cannot be in an operator of standard SQL.
+    /// Returns the end of an operator: the longest run of operator characters before any comment. A
+    /// trailing `+` or `-` belongs to it only if it also has a character that no operator of
+    /// standard SQL has.
     private int operatorEnd(int start) {
         var end = start + 1;
         var hasSpecial = "~!@#^&|`?%".indexOf(text.charAt(start)) >= 0;

@@ -23,7 +23,8 @@ import dev.mainstay.sql.ast.TableStmt.TruncateStmt;
 import java.util.ArrayList;
 import java.util.List;
 
-/// EXPLAIN, VACUUM, ANALYZE, REINDEX, CLUSTER, LOCK, TRUNCATE, and messages between sessions.
+/// Parses utility statements: EXPLAIN, VACUUM, ANALYZE, REINDEX, CLUSTER, LOCK, TRUNCATE, NOTIFY
+/// and a few more.
 final class MaintenanceParser {
 
     private MaintenanceParser() {}
@@ -59,7 +60,7 @@ final class MaintenanceParser {
         return options;
     }
 
-    /// WAIT FOR LSN, whose words are no keywords yet.
+    /// Parses WAIT FOR LSN. WAIT and LSN are not keywords in PostgreSQL 15.
     static WaitStmt waitFor(Tokens t) {
         if (!(t.value().equals("wait") && t.peek(1) == FOR && t.value(2).equals("lsn"))) {
             throw t.syntaxError();
@@ -72,7 +73,8 @@ final class MaintenanceParser {
         return new WaitStmt(position, t.accept(WITH) ? options(t) : List.of());
     }
 
-    /// Options in the old style: these words in this order, each or not.
+    /// Parses options in the old syntax: each of these keywords is optional, and their order is
+    /// fixed.
     private static List<DefElem> words(Tokens t, Token... words) {
         var options = new ArrayList<DefElem>();
         for (var word : words) {
@@ -227,7 +229,7 @@ final class MaintenanceParser {
         return new DiscardStmt(target);
     }
 
-    /// From SET CONSTRAINTS on.
+    /// Parses SET CONSTRAINTS.
     static ConstraintsSetStmt constraints(Tokens t) {
         t.expect(SET, CONSTRAINTS);
         var constraints = t.accept(ALL) ? List.<RangeVar>of() : NameParser.relations(t);

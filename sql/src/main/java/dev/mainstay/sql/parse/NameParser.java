@@ -12,12 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Names of all kinds. Which keywords can be one depends on what is named.
+/// Parses names. Which keywords may serve as a name depends on the kind of object.
 final class NameParser {
 
     private NameParser() {}
 
-    /// A column's, a table's or most other things' name: `ColId`.
+    /// Parses the name of a column, a table or most other objects: `ColId`.
     static String column(Tokens t) {
         if (!t.peek().isColumnName()) {
             throw t.syntaxError();
@@ -25,7 +25,7 @@ final class NameParser {
         return t.take();
     }
 
-    /// Any word, as after AS or a dot: `ColLabel`.
+    /// Parses any identifier or keyword, as allowed after AS or a dot: `ColLabel`.
     static String label(Tokens t) {
         if (!t.peek().isWord()) {
             throw t.syntaxError();
@@ -33,7 +33,7 @@ final class NameParser {
         return t.take();
     }
 
-    /// A type's or a function's unqualified name.
+    /// Parses the unqualified name of a type or a function.
     static String typeOrFunction(Tokens t) {
         if (!t.peek().isTypeName()) {
             throw t.syntaxError();
@@ -41,7 +41,8 @@ final class NameParser {
         return t.take();
     }
 
-    /// Fails behind a word that could only be the first part of a longer name.
+    /// Throws if the current keyword could only begin a qualified name. The error points at the
+    /// next token.
     static void refuseColumn(Tokens t) {
         if (t.peek().isColumnName() && !t.peek().isTypeName()) {
             t.skip();
@@ -49,7 +50,7 @@ final class NameParser {
         }
     }
 
-    /// Any word but a reserved one.
+    /// Parses any word that is not reserved.
     static String notReserved(Tokens t) {
         if (!t.peek().isColumnName() && !t.peek().isTypeName()) {
             throw t.syntaxError();
@@ -57,7 +58,7 @@ final class NameParser {
         return t.take();
     }
 
-    /// A name with any number of dots.
+    /// Parses a name with any number of dots.
     static List<String> any(Tokens t) {
         return attributes(t, column(t));
     }
@@ -74,7 +75,7 @@ final class NameParser {
         return names;
     }
 
-    /// A function's name, perhaps qualified.
+    /// Parses an optionally qualified function name.
     static List<String> function(Tokens t) {
         if (t.peek(1) == DOT) {
             return any(t);
@@ -83,12 +84,13 @@ final class NameParser {
         return List.of(typeOrFunction(t));
     }
 
-    /// A type's name, perhaps qualified: its first word is of another kind than a function's.
+    /// Parses an optionally qualified type name. Its first part allows other keywords than a
+    /// function's.
     static List<String> type(Tokens t) {
         return attributes(t, typeOrFunction(t));
     }
 
-    /// Names of columns with commas between them.
+    /// Parses a comma-separated list of column names.
     static List<String> list(Tokens t) {
         var names = new ArrayList<String>();
         do {
@@ -104,12 +106,12 @@ final class NameParser {
         return names;
     }
 
-    /// `(a, b)` or nothing.
+    /// Parses an optional column list: `(a, b)`.
     static List<String> optionalColumns(Tokens t) {
         return t.is(LPAREN) ? inParentheses(t) : List.of();
     }
 
-    /// A relation's name.
+    /// Parses an optionally qualified relation name.
     static RangeVar relation(Tokens t) {
         var location = t.location();
         var name =
@@ -149,8 +151,7 @@ final class NameParser {
         return list;
     }
 
-    /// An operator's name, perhaps qualified, as in `OPERATOR(pg_catalog.+)`; this also takes the
-    /// word and the parentheses.
+    /// Parses `OPERATOR(pg_catalog.+)`, including the keyword and the parentheses.
     static List<String> qualifiedOperator(Tokens t) {
         t.expect(OPERATOR, LPAREN);
         var name = operator(t);
@@ -158,7 +159,7 @@ final class NameParser {
         return name;
     }
 
-    /// An operator's name, perhaps behind a schema's.
+    /// Parses an optionally qualified operator name.
     static List<String> operator(Tokens t) {
         var names = new ArrayList<String>();
         while (t.peek().isColumnName()) {
@@ -172,7 +173,7 @@ final class NameParser {
         return names;
     }
 
-    /// `+`, or with the word OPERATOR a qualified one.
+    /// Parses `+` or `OPERATOR(schema.+)`.
     static List<String> operatorOrQualified(Tokens t) {
         if (t.is(OPERATOR, LPAREN)) {
             return qualifiedOperator(t);
@@ -183,7 +184,7 @@ final class NameParser {
         return List.of(t.take());
     }
 
-    /// A role's name or a word that stands for one.
+    /// Parses a role name, or a keyword such as CURRENT_USER.
     static RoleSpec role(Tokens t) {
         var location = t.location();
         var type =
@@ -216,7 +217,7 @@ final class NameParser {
         return list;
     }
 
-    /// A role's name where no other word may stand.
+    /// Parses a role name, and rejects PUBLIC and keywords such as CURRENT_USER.
     static String roleName(Tokens t) {
         var role = role(t);
         var name = role.rolename();
@@ -231,7 +232,7 @@ final class NameParser {
                 .at(role.location() + 1);
     }
 
-    /// CASCADE, RESTRICT or nothing.
+    /// Parses an optional CASCADE or RESTRICT.
     static DropBehavior behavior(Tokens t) {
         if (t.accept(CASCADE)) {
             return DropBehavior.CASCADE;
@@ -240,7 +241,7 @@ final class NameParser {
         return DropBehavior.RESTRICT;
     }
 
-    /// IF EXISTS or nothing.
+    /// Parses an optional IF EXISTS.
     static boolean ifExists(Tokens t) {
         if (t.is(IF, EXISTS)) {
             t.skip(2);
@@ -249,7 +250,7 @@ final class NameParser {
         return false;
     }
 
-    /// IF NOT EXISTS or nothing.
+    /// Parses an optional IF NOT EXISTS.
     static boolean ifNotExists(Tokens t) {
         if (t.is(IF, NOT)) {
             t.skip(2);

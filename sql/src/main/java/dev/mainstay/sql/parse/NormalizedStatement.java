@@ -1,20 +1,20 @@
 package dev.mainstay.sql.parse;
 
-/// A statement without its constants: what those have in common that differ only in values.
+/// A statement with its constants replaced by parameters, as in `pg_stat_statements`.
 ///
-/// @param id the same whatever the blanks, comments and capitals are
-/// @param text with parameters in the place of the constants
+/// @param id a hash that ignores constants, white space, comments and letter case
+/// @param text the statement with `$n` in place of each constant
 public record NormalizedStatement(long id, String text) {
 
-    /// Of a longer statement only the beginning counts.
+    /// Only this many characters of a statement count.
     private static final int LENGTH_MAX = 4_096;
 
-    /// Of the hash FNV-1a.
+    /// The constants of the FNV-1a hash.
     private static final long BASIS = 0xcbf29ce484222325L;
 
     private static final long PRIME = 0x100000001b3L;
 
-    /// Of the statement in this part of a text.
+    /// Normalizes the statement between `from` and `to`.
     public static NormalizedStatement of(String whole, int from, int to) {
         var sql = whole.substring(from, from + Math.min(to - from, LENGTH_MAX));
         var tokens = Lexer.split(sql);

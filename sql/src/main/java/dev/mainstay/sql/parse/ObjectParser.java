@@ -15,13 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Objects of any kind, as DROP, COMMENT ON, ALTER and GRANT name them: first the words for the
-/// kind, then a name whose form depends on it.
+/// Parses references to objects of any kind, as in DROP, COMMENT ON, ALTER and GRANT: the keywords
+/// of the kind, then a name whose form depends on the kind.
 final class ObjectParser {
 
     private ObjectParser() {}
 
-    /// Takes the words for a kind of object; null, and nothing taken, if there are none.
+    /// Parses the keywords of an object kind. Returns null, and consumes nothing, if there are
+    /// none.
     static @Nullable ObjectType kind(Tokens t) {
         var words = 1;
         var type =
@@ -99,7 +100,7 @@ final class ObjectParser {
         };
     }
 
-    /// The kind, also where the word is one that names an operator.
+    /// Parses an object kind, including OPERATOR. Throws if there is none.
     static ObjectType anyKind(Tokens t) {
         var kind = kind(t);
         if (kind != null) {
@@ -112,7 +113,7 @@ final class ObjectParser {
         return ObjectType.OPERATOR;
     }
 
-    /// An object of this kind.
+    /// Parses the name of an object of this kind.
     static ObjectWithArgs name(Tokens t, ObjectType kind) {
         var location = t.location();
         return switch (kind) {
@@ -200,7 +201,7 @@ final class ObjectParser {
         return new ObjectWithArgs(names, location);
     }
 
-    /// A function, with or without the types of its arguments.
+    /// Parses a function name with optional argument types.
     static ObjectWithArgs function(Tokens t) {
         var location = t.location();
         var names =
@@ -266,7 +267,7 @@ final class ObjectParser {
         return list;
     }
 
-    /// From DROP on.
+    /// Parses DROP.
     static Statement drop(Tokens t) {
         t.expect(DROP);
         if (t.accept(OWNED)) {
@@ -306,7 +307,7 @@ final class ObjectParser {
         };
     }
 
-    /// From COMMENT on.
+    /// Parses COMMENT ON.
     static CommentStmt comment(Tokens t) {
         t.expect(COMMENT, ON);
         var kind = anyKind(t);

@@ -26,10 +26,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What operators stand between: the grammar's `c_expr` with its literals, names and parentheses.
+/// Parses operands, the grammar's `c_expr`: literals, names, calls, CASE, ARRAY and parentheses.
 final class OperandParser {
 
-    /// What stood between parentheses: a SELECT, or else expressions.
+    /// The content of parentheses: a SELECT, or else a list of expressions.
     record Parentheses(@Nullable SelectStmt select, List<Expression> items) {}
 
     private OperandParser() {}
@@ -67,7 +67,7 @@ final class OperandParser {
         return new AConst(new IntegerValue(value), location);
     }
 
-    /// An expression that begins with a keyword, which may be a name all the same.
+    /// Parses an operand that begins with a keyword, which may still be a name.
     private static Expression word(Tokens t, boolean isRestricted) {
         var token = t.peek();
         var location = t.location();
@@ -96,7 +96,7 @@ final class OperandParser {
         return special != null ? special : named(t);
     }
 
-    /// `a`, `a.b[1]`, `f(…)`, `type '…'`.
+    /// Parses an operand that begins with a name: `a`, `a.b[1]`, `f(…)` or `type '…'`.
     private static Expression named(Tokens t) {
         var location = t.location();
         var token = t.peek();
@@ -110,7 +110,7 @@ final class OperandParser {
                         : TypeNameParser.literal(t, List.of(name), List.of(), location);
             }
             if (!token.isColumnName()) {
-                // A word that names functions only.
+                // This keyword can only name a function, so the error is at the next token.
                 NameParser.typeOrFunction(t);
                 throw t.syntaxError();
             }
@@ -136,7 +136,7 @@ final class OperandParser {
         return indirection(t, new ColumnRef(fields, false, location));
     }
 
-    /// A star ends a name.
+    /// Throws if a field or a subscript follows `.*`.
     private static void refuseMore(Tokens t) {
         if (t.is(DOT) || t.is(LBRACKET)) {
             subscripts(t);
@@ -144,14 +144,14 @@ final class OperandParser {
         }
     }
 
-    /// The expression with the fields and subscripts that follow it.
+    /// Parses the fields and subscripts after an expression, if any.
     static Expression indirection(Tokens t, Expression expression) {
         return t.is(DOT) || t.is(LBRACKET)
                 ? new AIndirection(expression, subscripts(t))
                 : expression;
     }
 
-    /// `.field`, `.*`, `[1]` and `[1:2]` in a row.
+    /// Parses a chain of `.field`, `.*`, `[1]` and `[1:2]`.
     static List<Indirection> subscripts(Tokens t) {
         if (!t.is(DOT) && !t.is(LBRACKET)) {
             return List.of();
@@ -186,7 +186,7 @@ final class OperandParser {
         return new Indirection.AIndices(true, lower, upper);
     }
 
-    /// `(…)`: a SELECT, one expression, or several.
+    /// Parses parentheses around a SELECT, or around one or more expressions.
     static Parentheses parentheses(Tokens t) {
         return parentheses(t, true);
     }
@@ -228,7 +228,7 @@ final class OperandParser {
         return new Parentheses(select, List.of());
     }
 
-    /// The operand that parentheses make.
+    /// Turns the content of parentheses into a subquery, a plain expression or a row.
     private static Expression unwrap(
             Tokens t, Parentheses content, int location, boolean isRestricted) {
         if (content.select() != null) {
@@ -241,7 +241,7 @@ final class OperandParser {
         return overlaps(t, new RowExpr(content.items(), true, location), isRestricted);
     }
 
-    /// `row OVERLAPS row`, or only the first one.
+    /// Parses `OVERLAPS row` after a row. Returns `left` if OVERLAPS does not follow.
     private static Expression overlaps(Tokens t, RowExpr left, boolean isRestricted) {
         if (isRestricted || !t.is(OVERLAPS)) {
             return left;

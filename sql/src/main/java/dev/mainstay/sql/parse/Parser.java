@@ -12,20 +12,20 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Turns text into syntax trees, as PostgreSQL 15 does: what it refuses is refused, with the same
-/// words and at the same place.
+/// The entry point of the parser: turns text into syntax trees. It rejects what PostgreSQL 15
+/// rejects, with the same message and position.
 ///
-/// Places are counted in `char`s; the `position` of an error is the one of [SqlException].
+/// Locations in the tree count `char`s. [SqlException] defines the `position` of an error.
 public final class Parser {
 
     private Parser() {}
 
-    /// The statements of a text, without empty ones.
+    /// Parses all statements of a text, and skips empty ones.
     public static List<RawStmt> parse(String sql) {
         return parse(sql, notice -> {});
     }
 
-    /// @param listener is told of names that are too long
+    /// @param listener receives a notice for each identifier that is truncated
     public static List<RawStmt> parse(String sql, Consumer<Notice> listener) {
         return guarded(
                 sql,
@@ -35,23 +35,24 @@ public final class Parser {
                 });
     }
 
-    /// One expression, as defaults, checks and indexes have it.
+    /// Parses one expression, such as a stored default or check.
     public static Expression parseExpression(String text) {
         return guarded(text, t -> complete(t, ExpressionParser.any(t)));
     }
 
-    /// The body of DO in PL/pgSQL.
+    /// Parses the PL/pgSQL body of a routine or a DO block.
     public static BlockStep.Block parseBlock(String text) {
         return guarded(text, t -> complete(t, BlockParser.read(t, text)));
     }
 
-    /// One type, as `integer[]` or `numeric(10,2)`.
+    /// Parses one type name, such as `integer[]` or `numeric(10,2)`.
     public static TypeName parseTypeName(String text) {
         return guarded(text, t -> complete(t, TypeNameParser.read(t)));
     }
 
-    /// A thread with a small stack may end before the limit of [Tokens] is reached: the parser
-    /// holds no state that could be left half done.
+    /// Runs a rule, and turns a stack overflow into SQLSTATE 54001. A small stack may overflow
+    /// before the depth limit of [Tokens] is reached; that is safe, because the parser has no
+    /// shared state.
     private static <T> T guarded(String text, Function<Tokens, T> rule) {
         try {
             return rule.apply(Lexer.split(text));

@@ -12,7 +12,7 @@ import dev.mainstay.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 
-/// PARTITION BY, and which rows a partition takes.
+/// Parses PARTITION BY, and partition bounds.
 final class PartitionParser {
 
     private PartitionParser() {}

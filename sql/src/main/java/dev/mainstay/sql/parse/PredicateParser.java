@@ -17,13 +17,13 @@ import dev.mainstay.sql.ast.ExpressionLocations;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Operators that are words: IS, IN, BETWEEN, LIKE and their like, and `operator ANY (…)`.
+/// Parses keyword operators such as IS, IN, BETWEEN and LIKE, and `operator ANY (…)`.
 final class PredicateParser {
 
     private PredicateParser() {}
 
-    /// Whether the operator that began at token `from` ends with an operand, so that another one of
-    /// its level could not tell whose operand it is.
+    /// Returns true if the operator at token `from` ends with an operand. A second operator of the
+    /// same precedence would then be ambiguous.
     static boolean isOpen(Tokens t, int from) {
         return switch (t.kind(from)) {
             case IS -> t.kind(from + 1) == DISTINCT || t.kind(from + 2) == DISTINCT;
@@ -37,8 +37,8 @@ final class PredicateParser {
         return token == ANY || token == ALL || token == SOME;
     }
 
-    /// `left IS …`, ISNULL and NOTNULL. A restricted expression knows only IS DISTINCT FROM and IS
-    /// DOCUMENT.
+    /// Parses `left IS …`, ISNULL or NOTNULL. A restricted expression allows only IS DISTINCT FROM
+    /// and IS DOCUMENT.
     static Expression is(Tokens t, Expression left, boolean isRestricted) {
         var location = t.location();
         var word = t.peek();

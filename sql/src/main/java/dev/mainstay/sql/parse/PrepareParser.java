@@ -14,7 +14,7 @@ import dev.mainstay.sql.ast.TypeName;
 import java.util.EnumSet;
 import java.util.List;
 
-/// Prepared statements and cursors.
+/// Parses statements about prepared statements and cursors.
 final class PrepareParser {
 
     private PrepareParser() {}
@@ -84,13 +84,13 @@ final class PrepareParser {
                 SelectParser.read(t));
     }
 
-    /// FETCH and MOVE.
+    /// Parses FETCH or MOVE.
     static FetchStmt fetch(Tokens t) {
         var isMove = t.is(MOVE);
         t.skip();
         var direction = FetchDirection.FORWARD;
         var count = 1L;
-        // All these words can be the cursor's name as well.
+        // Each of these keywords can also be the cursor's name.
         if (!t.peek().isColumnName() || isFollowed(t.peek(1))) {
             switch (t.peek()) {
                 case NEXT -> t.skip();

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/// Reads what stands between quotes, and skips what stands between tokens. After each string [#end]
-/// is the place behind it.
+/// Scans quoted strings and identifiers, and skips white space and comments. After each string,
+/// [#end] is the offset just past it.
 final class QuoteScanner {
 
     private static final String HINT = "Unicode escapes must be ";
@@ -31,7 +31,7 @@ final class QuoteScanner {
                 .at(start + 1);
     }
 
-    /// The place of the next token from `from` on. Comments nest.
+    /// Returns the offset of the next token at or after `from`. Block comments nest.
     int skipBlanks(int from) {
         var i = from;
         while (i < text.length()) {
@@ -75,8 +75,8 @@ final class QuoteScanner {
         return i;
     }
 
-    /// A string without escapes, perhaps in several pieces; `prefix` is the length of what begins
-    /// it.
+    /// Scans a string without escapes, which may continue on later lines. `prefix` is the length of
+    /// its opening, including the quote.
     String plain(int start, int prefix) {
         var value = quoted(start, start + prefix, '\'', "unterminated quoted string");
         var next = continuation(end);
@@ -91,7 +91,7 @@ final class QuoteScanner {
         return all.toString();
     }
 
-    /// What stands from `from` to the closing `quote`, doubled ones made single.
+    /// Returns the text from `from` to the closing `quote`, with doubled quotes made single.
     String quoted(int start, int from, char quote, String ifUnterminated) {
         var close = text.indexOf(quote, from);
         var hasDoubled = false;
@@ -108,8 +108,8 @@ final class QuoteScanner {
         return hasDoubled ? value.replace(single + single, single) : value;
     }
 
-    /// Where the next piece of a string begins: one that is set apart by a line's end, and by
-    /// nothing else but blanks and line comments. -1 if there is none.
+    /// Returns the offset at which a string continues, or -1. Its pieces must be separated by a
+    /// newline, and otherwise only by blanks and line comments.
     private int continuation(int from) {
         var hasNewline = false;
         for (var i = from; i < text.length(); i++) {
@@ -133,7 +133,7 @@ final class QuoteScanner {
         return -1;
     }
 
-    /// A string with backslash escapes, of which `from` is the first character.
+    /// Scans a string with backslash escapes, whose content begins at `from`.
     String escaped(int start, int from) {
         var value = new StringBuilder();
         var i = from;
@@ -158,7 +158,7 @@ final class QuoteScanner {
         throw error("unterminated quoted string", start, text.length());
     }
 
-    /// Appends what the escape at `at` stands for; answers the place behind it.
+    /// Appends the value of the escape at `at`, and returns the offset after the escape.
     private int escape(int at, StringBuilder value) {
         var c = text.charAt(at + 1);
         if (c == 'u' || c == 'U') {
@@ -186,7 +186,7 @@ final class QuoteScanner {
                 : -1;
     }
 
-    /// Octal and hexadecimal escapes stand for bytes; those in a row must make characters.
+    /// Scans a run of octal and hexadecimal escapes. Their bytes must form valid UTF-8.
     private int bytes(int from, StringBuilder value) {
         var bytes = new ByteArrayOutputStream();
         var i = from;
@@ -274,7 +274,7 @@ final class QuoteScanner {
         return code >= 0xDC00 && code < 0xE000;
     }
 
-    /// The number between `from` and `to`, or -1.
+    /// Returns the hexadecimal number between `from` and `to`, or -1.
     private static long hex(String text, int from, int to) {
         if (to > text.length()) {
             return -1;
@@ -290,8 +290,8 @@ final class QuoteScanner {
         return code;
     }
 
-    /// Replaces `\XXXX` and `\+XXXXXX`, with another `escape` than the backslash if so wished, in
-    /// the `raw` text that began at `start`.
+    /// Decodes `\XXXX` and `\+XXXXXX` in `raw`, which begins at offset `start`. `escape` is the
+    /// backslash or its replacement from UESCAPE.
     String decodeUnicode(String raw, int start, char escape) {
         if (raw.indexOf(escape) < 0) {
             return raw;

@@ -18,12 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// CREATE and ALTER of roles.
+/// Parses CREATE ROLE and ALTER ROLE.
 final class RoleParser {
 
     private RoleParser() {}
 
-    /// From ROLE, USER or GROUP on.
+    /// Parses CREATE ROLE, starting at ROLE, USER or GROUP.
     static CreateRoleStmt create(Tokens t) {
         var type =
                 t.is(USER)
@@ -128,7 +128,7 @@ final class RoleParser {
         return DefinitionParser.option(name, !isNot, location);
     }
 
-    /// From ROLE, USER or GROUP on.
+    /// Parses ALTER ROLE, starting at ROLE, USER or GROUP.
     static Statement alter(Tokens t) {
         var isGroup = t.is(GROUP);
         t.skip();

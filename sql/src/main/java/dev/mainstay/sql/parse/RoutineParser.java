@@ -16,12 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// CREATE and ALTER of functions and procedures, and DO.
+/// Parses CREATE and ALTER of functions and procedures, and DO.
 final class RoutineParser {
 
     private RoutineParser() {}
 
-    /// From FUNCTION or PROCEDURE on.
+    /// Parses the CREATE statement, starting at FUNCTION or PROCEDURE.
     static CreateFunctionStmt create(Tokens t, boolean isReplacing) {
         var isProcedure = t.is(PROCEDURE);
         t.skip();
@@ -44,7 +44,8 @@ final class RoutineParser {
                 isProcedure, isReplacing, name, parameters, result, options, body(t));
     }
 
-    /// `TABLE (name type, …)`: more parameters, and the type of the set's rows.
+    /// Parses `TABLE (name type, …)`: adds the columns to `parameters`, and returns the result
+    /// type.
     private static TypeName table(Tokens t, List<FunctionParameter> parameters) {
         var location = t.location();
         t.skip(2);
@@ -97,7 +98,7 @@ final class RoutineParser {
         return new ReturnStmt(ExpressionParser.any(t));
     }
 
-    /// `(…)` of a function.
+    /// Parses a parenthesized parameter list.
     static List<FunctionParameter> parameters(Tokens t, boolean hasDefaults) {
         t.expect(LPAREN);
         var parameters = new ArrayList<FunctionParameter>();
@@ -110,7 +111,7 @@ final class RoutineParser {
         return parameters;
     }
 
-    /// `[mode] [name] type [default]`, or with the mode behind the name.
+    /// Parses `[mode] [name] type [default]`. The mode may also follow the name.
     static FunctionParameter parameter(Tokens t, boolean hasDefaults) {
         var mode = mode(t);
         String name = null;
@@ -125,7 +126,8 @@ final class RoutineParser {
         return new FunctionParameter(name, type, mode, hasDefault ? ExpressionParser.any(t) : null);
     }
 
-    /// Whether a parameter's name stands here, and not yet its type: then more follows.
+    /// Returns true if the current token is a parameter's name, because a mode or a type follows
+    /// it.
     private static boolean isName(Tokens t) {
         if (!t.peek().isTypeName() || t.is(DOUBLE, PRECISION)) {
             return false;
@@ -147,7 +149,8 @@ final class RoutineParser {
         return t.accept(VARIADIC) ? FunctionParameterMode.VARIADIC : FunctionParameterMode.DEFAULT;
     }
 
-    /// The next option of a function, or null. Some are only for CREATE.
+    /// Parses the next option of a function, or returns null. Some options need `isNew`, for
+    /// CREATE.
     private static @Nullable DefElem option(Tokens t, boolean isNew) {
         var location = t.location();
         return switch (t.peek()) {
@@ -224,7 +227,7 @@ final class RoutineParser {
         return DefinitionParser.option("transform", true, location);
     }
 
-    /// From the function's name on.
+    /// Parses the ALTER statement, starting at the function's name.
     static Statement alter(Tokens t, ObjectType kind) {
         var function = ObjectParser.function(t);
         var statement = AlterParser.common(t, kind, function, false);
@@ -242,7 +245,7 @@ final class RoutineParser {
         return new AlterFunctionStmt(kind, function, actions);
     }
 
-    /// From DO on.
+    /// Parses DO.
     static DoStmt block(Tokens t) {
         t.expect(DO);
         var args = new ArrayList<DefElem>();

@@ -18,8 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What may follow a whole query: ORDER BY, LIMIT, OFFSET, FETCH and FOR UPDATE, and WITH before
-/// it.
+/// Parses the clauses that apply to a whole query: ORDER BY, LIMIT, OFFSET, FETCH and FOR UPDATE.
+/// It also attaches WITH.
 final class SelectOptionParser {
 
     private record Limit(
@@ -33,7 +33,7 @@ final class SelectOptionParser {
 
     private SelectOptionParser() {}
 
-    /// The query with the clauses that follow it.
+    /// Parses the clauses after a query, and returns the query with them.
     static SelectStmt read(Tokens t, SelectStmt select) {
         var order = t.is(ORDER) ? SelectParser.orderBy(t) : List.<SortBy>of();
         var locking = t.is(FOR) ? locking(t) : List.<LockingClause>of();
@@ -95,7 +95,7 @@ final class SelectOptionParser {
         }
     }
 
-    /// The query with the common tables that stand before it.
+    /// Returns the query with a WITH clause.
     static SelectStmt add(SelectStmt select, WithClause with) {
         if (select.withClause() != null) {
             throw Tokens.error("multiple WITH clauses not allowed", with.location());

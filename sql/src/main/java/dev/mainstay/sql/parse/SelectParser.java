@@ -20,17 +20,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// SELECT, VALUES, TABLE, and what UNION and its like make of them.
+/// Parses SELECT, VALUES, TABLE and set operations.
 final class SelectParser {
 
     private SelectParser() {}
 
-    /// Whether a query can begin so; a parenthesis could too.
+    /// Returns true if the keyword can begin a query.
     static boolean isStart(Token token) {
         return token == SELECT || token == VALUES || token == WITH || token == TABLE;
     }
 
-    /// Whether the present parentheses have a query in their midst.
+    /// Returns true if a query begins after the opening parentheses at the current token.
     static boolean isBehindParentheses(Tokens t) {
         var i = t.index();
         while (t.kind(i) == LPAREN) {
@@ -39,7 +39,7 @@ final class SelectParser {
         return isStart(t.kind(i));
     }
 
-    /// Whether a query that stands in parentheses goes on with this token.
+    /// Returns true if the token continues a query after its closing parenthesis.
     static boolean isContinued(Token token) {
         return switch (token) {
             case UNION, INTERSECT, EXCEPT, ORDER, LIMIT, OFFSET, FETCH, FOR -> true;
@@ -47,7 +47,7 @@ final class SelectParser {
         };
     }
 
-    /// Whether this token can follow a result column.
+    /// Returns true if the token can follow an item of the select list.
     static boolean isTargetEnd(Token token) {
         return switch (token) {
             case COMMA, RPAREN, SEMICOLON, EOF, FROM, WHERE, INTO, GROUP, HAVING, WINDOW -> true;
@@ -69,7 +69,7 @@ final class SelectParser {
         return select;
     }
 
-    /// A query with all its clauses.
+    /// Parses a query with all its clauses.
     static SelectStmt read(Tokens t) {
         if (!t.is(WITH)) {
             return follow(t, simple(t));
@@ -78,17 +78,17 @@ final class SelectParser {
         return SelectOptionParser.add(follow(t, simple(t)), with);
     }
 
-    /// A query before which no common tables stand, or those are read already.
+    /// Parses a query whose WITH clause, if any, is already parsed.
     static SelectStmt withoutTables(Tokens t) {
         return follow(t, simple(t));
     }
 
-    /// A query of which the first operand is read.
+    /// Parses the rest of a query whose first operand is already parsed.
     static SelectStmt follow(Tokens t, SelectStmt first) {
         return SelectOptionParser.read(t, operations(t, first, false));
     }
 
-    /// Set operations; INTERSECT binds tighter than the others.
+    /// Parses set operations. INTERSECT binds tighter than UNION and EXCEPT.
     private static SelectStmt operations(Tokens t, SelectStmt first, boolean isIntersectOnly) {
         var left = first;
         while (t.is(INTERSECT) || (!isIntersectOnly && (t.is(UNION) || t.is(EXCEPT)))) {
@@ -112,7 +112,7 @@ final class SelectParser {
         return left;
     }
 
-    /// A query without ORDER BY and what comes with it.
+    /// Parses one operand of a set operation, without a trailing ORDER BY, LIMIT or locking clause.
     private static SelectStmt simple(Tokens t) {
         return switch (t.peek()) {
             case SELECT -> select(t);
@@ -249,7 +249,7 @@ final class SelectParser {
         return list;
     }
 
-    /// Result columns.
+    /// Parses a select list.
     static List<ResTarget> targets(Tokens t) {
         var first = target(t);
         if (!t.is(COMMA)) {
@@ -276,7 +276,7 @@ final class SelectParser {
         return new ResTarget(name, List.of(), value, location);
     }
 
-    /// The name behind INTO, with the words that say how it is kept.
+    /// Parses the table name after INTO, with an optional TEMPORARY or UNLOGGED.
     static RangeVar temporary(Tokens t) {
         var persistence = DefinitionParser.persistence(t);
         if (persistence != Persistence.PERMANENT || t.is(TABLE)) {
@@ -326,7 +326,7 @@ final class SelectParser {
         return ExpressionParser.any(t);
     }
 
-    /// ORDER BY with its items.
+    /// Parses ORDER BY with its items.
     static List<SortBy> orderBy(Tokens t) {
         t.expect(ORDER, BY);
         var first = sortKey(t);
@@ -351,14 +351,14 @@ final class SelectParser {
         return new SortBy(node, direction(t), nulls(t), List.of(), -1);
     }
 
-    /// ASC, DESC or nothing.
+    /// Parses an optional ASC or DESC.
     static SortBy.Dir direction(Tokens t) {
         return t.accept(ASC)
                 ? SortBy.Dir.ASC
                 : t.accept(DESC) ? SortBy.Dir.DESC : SortBy.Dir.DEFAULT;
     }
 
-    /// NULLS FIRST, NULLS LAST or nothing.
+    /// Parses an optional NULLS FIRST or NULLS LAST.
     static SortBy.Nulls nulls(Tokens t) {
         if (t.accept(NULLS, FIRST)) {
             return SortBy.Nulls.FIRST;

@@ -15,12 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// SET, RESET, SHOW and the modes of transactions.
+/// Parses SET, RESET, SHOW and transaction modes.
 final class SettingParser {
 
     private SettingParser() {}
 
-    /// From SET on, as a statement.
+    /// Parses a SET statement.
     static VariableSetStmt set(Tokens t) {
         t.expect(SET);
         var isLocal = t.is(LOCAL) && t.peek(1).isWord() && t.peek(1) != TO;
@@ -66,7 +66,7 @@ final class SettingParser {
         return new VariableSetStmt(kind, name, List.of(), List.of(), isLocal);
     }
 
-    /// SET or RESET of one variable, as in the definition of a function or a role.
+    /// Parses SET or RESET of one setting, as in the definition of a function or a role.
     static VariableSetStmt setOrReset(Tokens t) {
         if (t.is(RESET)) {
             return reset(t);
@@ -164,7 +164,7 @@ final class SettingParser {
         return value(name, values, isLocal);
     }
 
-    /// Parts with dots between them, of which also the later ones must be names of columns.
+    /// Parses the dotted name of a setting. No part may be a reserved keyword.
     private static List<String> variableName(Tokens t) {
         var parts = new ArrayList<String>();
         do {
@@ -173,12 +173,12 @@ final class SettingParser {
         return parts;
     }
 
-    /// A word that is not reserved, or a string.
+    /// Parses a string, or a word that is not reserved.
     static String wordOrString(Tokens t) {
         return t.is(SCONST) ? t.take() : NameParser.notReserved(t);
     }
 
-    /// The same, or TRUE, FALSE and ON.
+    /// Parses a string, a word that is not reserved, TRUE, FALSE or ON.
     static String word(Tokens t) {
         return t.is(TRUE) || t.is(FALSE) || t.is(ON) ? t.take() : wordOrString(t);
     }
@@ -245,7 +245,7 @@ final class SettingParser {
         return String.join(".", variableName(t));
     }
 
-    /// The modes of a transaction, at least one.
+    /// Parses one or more transaction modes.
     static List<DefElem> modes(Tokens t) {
         var modes = new ArrayList<DefElem>();
         do {

@@ -15,12 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Functions with a syntax of their own: `EXTRACT(… FROM …)`, CAST, `CURRENT_DATE` and their like.
+/// Parses functions with special syntax, such as `EXTRACT(… FROM …)`, CAST and `CURRENT_DATE`.
 final class SpecialFormParser {
 
     private SpecialFormParser() {}
 
-    /// The special form that begins here, or null: most of these words can be names too.
+    /// Parses a special form. Returns null if none begins here, since most of these keywords can
+    /// also be names.
     static @Nullable Expression read(Tokens t) {
         var value = value(t);
         if (value != null) {
@@ -75,7 +76,7 @@ final class SpecialFormParser {
         return form;
     }
 
-    /// Whether the word calls a function without parentheses.
+    /// Returns true for a keyword that calls a function without parentheses.
     static boolean isValue(Token token) {
         return switch (token) {
             case CURRENT_DATE, CURRENT_TIME, CURRENT_TIMESTAMP, LOCALTIME, LOCALTIMESTAMP -> true;
@@ -85,7 +86,7 @@ final class SpecialFormParser {
         };
     }
 
-    /// Words that stand for a value without a call, as CURRENT_DATE.
+    /// Parses a keyword such as CURRENT_DATE, or returns null.
     private static @Nullable Expression value(Tokens t) {
         var location = t.location();
         var hasPrecision = t.peek(1) == LPAREN;
@@ -202,8 +203,8 @@ final class SpecialFormParser {
                 "position", List.of(ExpressionParser.restricted(t), part), location);
     }
 
-    /// Arguments as those of any function, as OVERLAY and SUBSTRING may have them too: then the
-    /// name is searched as another's.
+    /// Parses OVERLAY or SUBSTRING with ordinary arguments. The name is then resolved like any
+    /// function's.
     private static Expression plain(Tokens t, String name, int location) {
         var args = t.is(RPAREN) ? List.<Expression>of() : FunctionCallParser.arguments(t);
         return new FuncCall(List.of(name), args, location);

@@ -16,7 +16,7 @@ import dev.mainstay.sql.ast.TableStmt.CreateTableAsStmt;
 import dev.mainstay.sql.kind.Persistence;
 import org.jspecify.annotations.Nullable;
 
-/// Statements, by the words that they begin with.
+/// Parses one statement, by dispatching on its first keywords.
 final class StatementParser {
 
     private StatementParser() {}
@@ -109,7 +109,7 @@ final class StatementParser {
         };
     }
 
-    /// A query or a change of rows.
+    /// Parses SELECT, INSERT, UPDATE, DELETE or MERGE, with an optional WITH.
     static PreparableStmt preparable(Tokens t) {
         if (!t.is(WITH)) {
             return preparable(t, null);
@@ -132,7 +132,7 @@ final class StatementParser {
         };
     }
 
-    /// What EXPLAIN can explain.
+    /// Parses the statement after EXPLAIN.
     static Statement explainable(Tokens t) {
         return switch (t.peek()) {
             case SELECT, VALUES, TABLE, LPAREN, INSERT, UPDATE, DELETE, MERGE, WITH ->

@@ -1,11 +1,11 @@
 package dev.mainstay.sql.parse;
 
-/// The kinds of tokens: literals, signs, and the keywords that the grammar asks for. PostgreSQL's
-/// other keywords are free to name anything, and so come as `IDENT`.
+/// The kinds of tokens: literals, punctuation, operators, and the keywords that our grammar uses.
+/// PostgreSQL's other keywords are unreserved, and are scanned as `IDENT`.
 enum Token implements TokenKind {
     EOF,
     IDENT,
-    /// An integer of four bytes.
+    /// An integer that fits an `int`.
     ICONST,
     /// Any other number.
     FCONST,
@@ -13,9 +13,9 @@ enum Token implements TokenKind {
     BCONST,
     XCONST,
     PARAM,
-    /// An operator that has no kind of its own.
+    /// An operator that has no token of its own.
     OP,
-    /// A character that nothing can begin with.
+    /// A character that begins no valid token.
     OTHER,
     COMMA,
     SEMICOLON,

@@ -1,17 +1,16 @@
 package dev.mainstay.sql.parse;
 
-/// What a [Token] can be used for. Here and not there, so that the tokens are a plain list.
+/// The methods of [Token], kept apart so that the enum stays a plain list.
 sealed interface TokenKind permits Token {
 
     int ordinal();
 
-    /// The keyword in small letters, or the sign.
+    /// Returns the token's spelling; a keyword is in lower case.
     default String word() {
         return Keywords.WORDS[ordinal()];
     }
 
-    /// How tightly it binds as an infix operator, by the levels of [ExpressionParser]; 0 if it is
-    /// none.
+    /// Returns the precedence as an infix operator, a level of [ExpressionParser], or 0.
     default int infix() {
         return Keywords.INFIX[ordinal()];
     }
@@ -20,22 +19,22 @@ sealed interface TokenKind permits Token {
         return (Keywords.USES[ordinal()] & uses) != 0;
     }
 
-    /// Whether it is a keyword or a name.
+    /// Returns true for a keyword or an identifier.
     default boolean isWord() {
         return is(Keywords.WORD);
     }
 
-    /// Whether it can name a column, a table and most other things.
+    /// Returns true if the token can name a column, a table and most other objects.
     default boolean isColumnName() {
         return is(Keywords.COLUMN);
     }
 
-    /// Whether it can name a type or a function.
+    /// Returns true if the token can name a type or a function.
     default boolean isTypeName() {
         return is(Keywords.TYPE);
     }
 
-    /// Whether it can name a result column without AS before it.
+    /// Returns true if the token can be a column alias without AS.
     default boolean isBareLabel() {
         return is(Keywords.LABEL);
     }
@@ -44,7 +43,7 @@ sealed interface TokenKind permits Token {
         return isWord() && !is(Keywords.COLUMN | Keywords.TYPE);
     }
 
-    /// Whether it is an operator, and no word.
+    /// Returns true for an operator symbol.
     default boolean isOperator() {
         return infix() != 0 && !isWord() && this != Token.TYPECAST;
     }

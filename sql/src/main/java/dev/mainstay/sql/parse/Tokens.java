@@ -10,21 +10,21 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The tokens of a text, and the place up to which the parser has read them.
+/// The tokens of a text, and the parser's position in them.
 ///
-/// Beyond the last token stand more of its kind, so that a look ahead needs no check.
+/// The list is padded with EOF tokens, so that lookahead needs no bounds check.
 final class Tokens {
 
-    /// How deep a statement may be nested: so deep that all later passes over the tree, which are
-    /// recursive too, fit a thread's stack.
+    /// The maximum nesting depth of a statement, chosen so that all later recursive passes fit a
+    /// thread's stack.
     private static final int DEEPEST = 1500;
 
     private static final int BEYOND = 4;
 
-    /// Longer statements are often one large value.
+    /// Limits the initial capacity, because a long statement is often one large literal.
     private static final int FIRST_MAX = 10_000;
 
-    /// About what becomes of a token until its statement runs.
+    /// Roughly the memory that one token costs in all trees, until its statement runs.
     private static final int TREE_BYTES = 120;
 
     private final String text;
@@ -38,7 +38,7 @@ final class Tokens {
     private int targetDepth;
     private @Nullable SqlException failure;
 
-    /// What the writer should know about names that are too long.
+    /// The notices about truncated identifiers.
     final List<Notice> notices = new ArrayList<>(0);
 
     Tokens(String text) {
@@ -72,7 +72,7 @@ final class Tokens {
         }
     }
 
-    /// Ends the tokens with an error of the lexer.
+    /// Ends the token list with a lexical error.
     void fail(SqlException e, int end) {
         failure = e;
         add(Token.EOF, end, end, "");
@@ -90,17 +90,17 @@ final class Tokens {
         return ends[index];
     }
 
-    /// The present token.
+    /// Returns the current token.
     Token peek() {
         return kinds[at];
     }
 
-    /// The token `ahead` places behind the present one; at most three.
+    /// Returns the token `ahead` positions after the current one; `ahead` is at most 3.
     Token peek(int ahead) {
         return kinds[at + ahead];
     }
 
-    /// The token at a place of the whole list.
+    /// Returns the token at an index, or EOF beyond the end.
     Token kind(int index) {
         return kinds[Math.min(index, size - 1)];
     }
@@ -109,7 +109,7 @@ final class Tokens {
         return at;
     }
 
-    /// Goes back to a place that [#index] gave.
+    /// Goes back to a position that [#index] returned.
     void rewind(int index) {
         at = index;
     }
@@ -122,27 +122,28 @@ final class Tokens {
         return kinds[at] == kind && kinds[at + 1] == next;
     }
 
-    /// Where the present token begins.
+    /// Returns the offset at which the current token begins.
     int location() {
         return starts[at];
     }
 
-    /// Where the token before the present one ends.
+    /// Returns the offset at which the previous token ends.
     int lastEnd() {
         return at == 0 ? 0 : ends[at - 1];
     }
 
-    /// What the present token says: a folded name, a string's content, a number's digits.
+    /// Returns the current token's value: a case-folded name, a string's content or a number's
+    /// digits.
     String value() {
         return values[at];
     }
 
-    /// The same of the token `ahead` places behind the present one.
+    /// Returns the value of the token `ahead` positions after the current one.
     String value(int ahead) {
         return values[at + ahead];
     }
 
-    /// Moves on, and answers what the token left behind says.
+    /// Consumes the current token, and returns its value.
     String take() {
         return values[at++];
     }
@@ -171,7 +172,7 @@ final class Tokens {
         return false;
     }
 
-    /// Takes a token of this kind, or fails; answers what it says.
+    /// Consumes a token of this kind and returns its value, or throws a syntax error.
     String expect(Token kind) {
         if (kinds[at] != kind) {
             throw syntaxError();
@@ -184,14 +185,14 @@ final class Tokens {
         expect(next);
     }
 
-    /// Fails if the tokens ended because of an error.
+    /// Throws the lexical error that ended the token list, if any.
     void expectEnd() {
         if (failure != null) {
             throw failure;
         }
     }
 
-    /// Begins a result column; answers what [#endTarget] wants back.
+    /// Marks the start of a select list item. Returns the value to pass to [#endTarget].
     int beginTarget() {
         var outer = targetDepth;
         targetDepth = depth + 1;
@@ -202,17 +203,17 @@ final class Tokens {
         targetDepth = outer;
     }
 
-    /// Whether the present token follows a result column's expression, not one inside of it.
+    /// Returns true at the top level of a select list item's expression.
     boolean isInTarget() {
         return depth == targetDepth;
     }
 
-    /// That the present token cannot stand here.
+    /// Returns a syntax error at the current token.
     SqlException syntaxError() {
         return error("syntax error");
     }
 
-    /// An error of the grammar that names the present token.
+    /// Returns a syntax error with this message at the current token.
     SqlException error(String message) {
         if (failure != null && at >= size - 1) {
             return failure;
@@ -225,7 +226,7 @@ final class Tokens {
         return new SqlException(SqlState.SYNTAX_ERROR, message + place).at(location + 1);
     }
 
-    /// An error about what stands at `location`, or about no place if that is -1.
+    /// Returns a syntax error at `location`, or without a position if that is -1.
     static SqlException error(String message, int location) {
         return new SqlException(SqlState.SYNTAX_ERROR, message).at(location + 1);
     }
@@ -234,7 +235,7 @@ final class Tokens {
         return new SqlException(SqlState.FEATURE_NOT_SUPPORTED, message).at(location + 1);
     }
 
-    /// Begins a rule that may contain itself; [#leave] ends it.
+    /// Enters a recursive rule, and checks the depth limit. [#leave] ends the rule.
     void enter() {
         Interrupts.check();
         if (++depth > DEEPEST) {

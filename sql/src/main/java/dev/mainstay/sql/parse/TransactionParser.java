@@ -7,7 +7,7 @@ import dev.mainstay.sql.ast.SessionStmt.TransactionStmt;
 import dev.mainstay.sql.ast.SessionStmt.TransactionStmtKind;
 import java.util.List;
 
-/// BEGIN, COMMIT and their like.
+/// Parses BEGIN, COMMIT, ROLLBACK and the other transaction statements.
 final class TransactionParser {
 
     private TransactionParser() {}

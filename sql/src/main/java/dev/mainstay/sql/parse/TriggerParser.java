@@ -10,7 +10,7 @@ import dev.mainstay.sql.kind.TriggerEvent;
 import java.util.ArrayList;
 import java.util.List;
 
-/// CREATE TRIGGER.
+/// Parses CREATE TRIGGER.
 final class TriggerParser {
 
     private TriggerParser() {}
@@ -19,7 +19,7 @@ final class TriggerParser {
         return t.is(TRIGGER) || t.is(CONSTRAINT, TRIGGER);
     }
 
-    /// From TRIGGER or CONSTRAINT on.
+    /// Parses the statement, starting at TRIGGER or CONSTRAINT.
     static CreateTrigStmt create(Tokens t, boolean isReplacing) {
         boolean isConstraint = t.accept(CONSTRAINT);
         t.expect(TRIGGER);
@@ -61,7 +61,7 @@ final class TriggerParser {
                 attributes);
     }
 
-    /// A word that can name anything elsewhere.
+    /// Consumes an unreserved keyword that has no [Token], if it is the current word.
     private static boolean accept(Tokens t, String word) {
         boolean is = !t.is(SCONST) && t.value().equals(word);
         if (is) {

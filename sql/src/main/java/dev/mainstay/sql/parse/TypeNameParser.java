@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Types, and literals that name theirs, as `interval '1' day`.
+/// Parses type names, and typed literals such as `interval '1' day`.
 final class TypeNameParser {
 
     /// The fields of an interval, as bits of its first modifier.
@@ -26,7 +26,7 @@ final class TypeNameParser {
 
     private TypeNameParser() {}
 
-    /// A type with all that may belong to it.
+    /// Parses a type name with SETOF, modifiers and array bounds.
     static TypeName read(Tokens t) {
         var location = t.location();
         var isSet = t.accept(SETOF);
@@ -72,7 +72,7 @@ final class TypeNameParser {
         return types;
     }
 
-    /// A function's argument or result, which may also be `table.column%TYPE`.
+    /// Parses the type of a function's parameter or result, which may also be `table.column%TYPE`.
     static TypeName ofFunction(Tokens t) {
         var from = t.index();
         var location = t.location();
@@ -88,7 +88,7 @@ final class TypeNameParser {
         return read(t);
     }
 
-    /// A type that is no array and no set.
+    /// Parses a type name without SETOF and array bounds.
     static TypeName simple(Tokens t) {
         var location = t.location();
         if (t.peek() != IDENT) {
@@ -115,8 +115,8 @@ final class TypeNameParser {
                 List.of("pg_catalog", name), false, false, modifiers, List.of(), location);
     }
 
-    /// A type that the grammar itself knows, or null. As a literal's type (`isConstant`) one
-    /// without a length has none, else `char` and `bit` have the length 1.
+    /// Parses a type whose name is a keyword, or returns null. `char` and `bit` default to the
+    /// length 1, except as the type of a literal (`isConstant`).
     private static @Nullable TypeName builtin(Tokens t, boolean isConstant) {
         var location = t.location();
         var plain =
@@ -223,7 +223,7 @@ final class TypeNameParser {
         return system(name, modifiers, location);
     }
 
-    /// `(p)` of an interval.
+    /// Parses the precision `(p)` of an interval.
     private static List<Expression> precision(Tokens t) {
         t.expect(LPAREN);
         var location = t.location();
@@ -233,7 +233,8 @@ final class TypeNameParser {
                 OperandParser.integer(ALL_FIELDS, -1), OperandParser.integer(precision, location));
     }
 
-    /// `YEAR TO MONTH` and its like, as an interval's modifiers; empty for none.
+    /// Parses an interval's fields, such as `YEAR TO MONTH`, into its modifiers; empty if there are
+    /// none.
     static List<Expression> fields(Tokens t) {
         var location = t.location();
         var from = field(t.peek());
@@ -281,8 +282,8 @@ final class TypeNameParser {
         };
     }
 
-    /// A literal that begins with a type the grammar knows, or null if something else stands here:
-    /// all those words can name columns too.
+    /// Parses a typed literal whose type is a keyword. Returns null if none begins here, since
+    /// these keywords can also name columns.
     static @Nullable Expression literal(Tokens t) {
         var next = t.peek(1);
         var isType =
@@ -319,7 +320,7 @@ final class TypeNameParser {
                 value, system("interval", modifiers == null ? fields(t) : modifiers, location), -1);
     }
 
-    /// `type '…'`, of which the type is read.
+    /// Parses the string of `type '…'`, after the type.
     static Expression literal(
             Tokens t, List<String> names, List<Expression> modifiers, int location) {
         var at = t.location();

@@ -27,12 +27,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// CREATE and ALTER of types and domains.
+/// Parses CREATE and ALTER of types and domains.
 final class TypeParser {
 
     private TypeParser() {}
 
-    /// From TYPE on.
+    /// Parses CREATE TYPE, starting at TYPE.
     static Statement create(Tokens t) {
         var from = t.index();
         t.expect(TYPE);
@@ -70,7 +70,7 @@ final class TypeParser {
         return new CompositeTypeStmt(NameParser.relation(name, location), attributes);
     }
 
-    /// From the type's name on.
+    /// Parses ALTER TYPE, starting at the name.
     static Statement alter(Tokens t) {
         var location = t.location();
         var name = NameParser.any(t);
@@ -135,7 +135,7 @@ final class TypeParser {
                 name, null, label, neighbor, isAfter || neighbor == null, ifNotExists);
     }
 
-    /// From DOMAIN on.
+    /// Parses CREATE DOMAIN, starting at DOMAIN.
     static CreateDomainStmt createDomain(Tokens t) {
         t.expect(DOMAIN);
         var name = NameParser.any(t);
@@ -145,7 +145,7 @@ final class TypeParser {
         return new CreateDomainStmt(name, type, rest.collation(), rest.constraints());
     }
 
-    /// From the domain's name on.
+    /// Parses ALTER DOMAIN, starting at the name.
     static Statement alterDomain(Tokens t) {
         var location = t.location();
         var name = NameParser.any(t);

@@ -5,7 +5,7 @@ import static dev.mainstay.sql.parse.Token.*;
 import dev.mainstay.sql.ast.Statement.UnsupportedStmt;
 import java.util.Locale;
 
-/// Statements that nobody carries out: only their beginning and their end are found.
+/// Recognizes unsupported statements by their first keywords, and skips to their end.
 final class UnsupportedParser {
 
     private static final String KINDS =
@@ -21,7 +21,7 @@ final class UnsupportedParser {
 
     private UnsupportedParser() {}
 
-    /// A statement from the word behind `verb` on, which says what it is about.
+    /// Parses a statement, starting at the object kind after `verb`.
     static UnsupportedStmt read(Tokens t, String verb) {
         if (t.accept(OR)) {
             t.expect(REPLACE);
@@ -49,7 +49,7 @@ final class UnsupportedParser {
         return rest(t, verb + " " + name.toUpperCase(Locale.ROOT));
     }
 
-    /// Whether the words begin a kind of objects.
+    /// Returns true if the words are the beginning of an object kind.
     private static boolean isKind(String words) {
         return KINDS.startsWith(words + " ")
                 || KINDS.startsWith(words + ",")
@@ -57,7 +57,7 @@ final class UnsupportedParser {
                 || KINDS.contains(", " + words + ",");
     }
 
-    /// Goes to the end of the present statement.
+    /// Skips to the end of the current statement.
     static UnsupportedStmt rest(Tokens t, String what) {
         var depth = 0;
         while (!t.is(EOF) && (depth > 0 || !t.is(SEMICOLON))) {

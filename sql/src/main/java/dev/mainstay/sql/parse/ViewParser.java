@@ -15,12 +15,12 @@ import dev.mainstay.sql.kind.Persistence;
 import java.util.ArrayList;
 import java.util.List;
 
-/// CREATE VIEW.
+/// Parses CREATE VIEW.
 final class ViewParser {
 
     private ViewParser() {}
 
-    /// From RECURSIVE or VIEW on.
+    /// Parses the statement, starting at RECURSIVE or VIEW.
     static ViewStmt create(Tokens t, Persistence persistence, boolean isReplacing) {
         var isRecursive = t.accept(RECURSIVE);
         t.expect(VIEW);

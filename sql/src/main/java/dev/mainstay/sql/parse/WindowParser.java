@@ -15,12 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The WINDOW clause and what stands behind OVER.
+/// Parses window definitions, in WINDOW and after OVER.
 final class WindowParser {
 
     private WindowParser() {}
 
-    /// WINDOW … or nothing.
+    /// Parses an optional WINDOW clause.
     static List<WindowDef> clause(Tokens t) {
         if (!t.accept(WINDOW)) {
             return List.of();

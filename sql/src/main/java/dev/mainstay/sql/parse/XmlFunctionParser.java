@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The functions that SQL/XML writes in its own way.
+/// Parses the SQL/XML functions, which have special syntax.
 final class XmlFunctionParser {
 
     private XmlFunctionParser() {}
@@ -76,7 +76,7 @@ final class XmlFunctionParser {
         return xml(XmlExprOp.XMLELEMENT, name, named, args, location);
     }
 
-    /// `value [AS name]` with commas between them.
+    /// Parses a comma-separated list of `value [AS name]`.
     static List<ResTarget> attributes(Tokens t) {
         var list = new ArrayList<ResTarget>();
         do {

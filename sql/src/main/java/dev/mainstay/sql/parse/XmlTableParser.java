@@ -10,7 +10,7 @@ import dev.mainstay.sql.ast.TableRef.RangeTableFuncCol;
 import java.util.ArrayList;
 import java.util.List;
 
-/// XMLTABLE in FROM.
+/// Parses XMLTABLE in FROM.
 final class XmlTableParser {
 
     private XmlTableParser() {}

@@ -1,12 +1,37 @@
-/// Text to syntax tree, by PostgreSQL 15's grammar: [Parser] is the door.
+/// Turns SQL text into a syntax tree, by the grammar of PostgreSQL 15. Start at [Parser], then read
+/// [StatementParser] and [SelectParser].
 ///
-/// [Lexer] splits the whole text into [Tokens]; behind it stands a recursive descent, one class a
-/// part of the grammar, each a set of functions that take the tokens and move them on. No state
-/// beside the tokens, any thread.
+/// [Lexer] first splits the whole text into [Tokens]. A recursive descent parser follows, with one
+/// class for each part of the grammar. Its rules are functions that consume tokens and share no
+/// other state, so any thread may parse.
 ///
-/// A rule that asks for something else than the present token fails with `syntax error at or near`
-/// that token, which is where PostgreSQL's own parser fails. So a rule must never go past a token
-/// that cannot follow what it has read.
+/// A rule that cannot accept the current token fails with `syntax error at or near` that token,
+/// where PostgreSQL's parser fails too. So a rule must never consume a token that cannot follow
+/// what it has read.
+///
+/// **Tokens:** [Lexer], [QuoteScanner], [Tokens], [Token], [TokenKind], [Keywords],
+/// [NormalizedStatement].
+///
+/// **Shared rules:** [StatementParser], [NameParser], [TypeNameParser], [ObjectParser],
+/// [DefinitionParser], [UnsupportedParser].
+///
+/// **Queries and DML:** [SelectParser], [SelectOptionParser], [CteParser], [FromParser],
+/// [WindowParser], [DmlParser], [XmlTableParser].
+///
+/// **Expressions:** [ExpressionParser], [PredicateParser], [OperandParser], [FunctionCallParser],
+/// [SpecialFormParser], [XmlFunctionParser].
+///
+/// **Tables:** [CreateTableParser], [ColumnParser], [ConstraintParser], [ConstraintAttributes],
+/// [ForeignKeyParser], [PartitionParser], [IndexParser], [AlterTableParser], [AlterActionParser].
+///
+/// **Other DDL:** [AlterParser], [ViewParser], [TypeParser], [RoutineParser], [TriggerParser],
+/// [DatabaseParser], [RoleParser], [GrantParser].
+///
+/// **Session and utility statements:** [TransactionParser], [SettingParser], [PrepareParser],
+/// [CopyParser], [MaintenanceParser].
+///
+/// **PL/pgSQL:** [BlockParser], [BlockStepParser], [BlockLoopParser], [BlockCursorParser],
+/// [BlockTokens].
 @NullMarked
 package dev.mainstay.sql.parse;
 

@@ -15,7 +15,7 @@ final class ArrayLoop extends Loop {
 
     private final List<AssignmentTarget> targets;
 
-    /// How many dimensions each part of the array has.
+    /// The number of dimensions of each slice; 0 for single elements.
     private final int slice;
 
     private final RoutineExpression array;
@@ -75,7 +75,7 @@ final class ArrayLoop extends Loop {
         return flow == null ? ControlFlow.NEXT : flow;
     }
 
-    /// A row goes into several variables field by field.
+    /// Assigns the fields of a row to the targets, one each.
     private void spread(Frame frame, @Nullable Object element) {
         if (element != null && !(element instanceof PgRecord)) {
             throw new SqlException(

@@ -9,7 +9,7 @@ final class AssignStep extends RoutineStep {
     private final Assignment assignment;
     private final String text;
 
-    /// @param text as it is written
+    /// @param text the whole assignment as written
     AssignStep(Assignment assignment, String text, int line) {
         super(line);
         this.assignment = assignment;
@@ -31,7 +31,7 @@ final class AssignStep extends RoutineStep {
         return ControlFlow.NEXT;
     }
 
-    /// What is said of the expression is said of the assignment.
+    /// Rewrites an error's position or context to refer to the assignment, not only its expression.
     private SqlException explained(SqlException error) {
         int position = error.fields().position();
         var value = assignment.formula().text();

@@ -15,17 +15,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where a value is put: a variable, a field of one, or a place further inside.
+/// The target of an assignment: a variable, a field of a variable, or a nested field or element.
 final class AssignmentTarget {
 
     private final String text;
     private final VariableScope names;
     private final VariableSlot slot;
 
-    /// A field of the variable's row, or null for the whole.
+    /// The field of the variable's row that is assigned, or null.
     private final @Nullable String field;
 
-    /// What leads on from there.
+    /// The further subscripts and fields, after the variable or its field.
     private final List<Indirection> steps;
 
     private AssignmentTarget(
@@ -90,27 +90,27 @@ final class AssignmentTarget {
         return slot;
     }
 
-    /// Whether it is a place behind a subscript, or deep in a row.
+    /// Returns true if the target has a subscript or a nested field.
     boolean isInside() {
         return !steps.isEmpty();
     }
 
-    /// Whether it is a variable of one value.
+    /// Returns true if the target is a whole scalar variable.
     boolean isPlain(Frame frame) {
         return isWhole() && !takesRow(frame);
     }
 
-    /// Whether it is a variable as a whole.
+    /// Returns true if the target is a whole variable.
     boolean isWhole() {
         return field == null && steps.isEmpty();
     }
 
-    /// Whether a whole row goes into it.
+    /// Returns true if the target is a whole variable of a row type.
     boolean takesRow(Frame frame) {
         return isWhole() && (slot.isRecord() || RowTypes.of(frame.catalog(), slot.type()) != null);
     }
 
-    /// @param type of the value
+    /// Assigns a value of type `type`, and coerces it to the target's type.
     void set(Frame frame, @Nullable Object value, int type) {
         if (!steps.isEmpty()) {
             throw SqlException.unsupported("a place inside of a variable as the target of a query");
@@ -128,7 +128,7 @@ final class AssignmentTarget {
         }
     }
 
-    /// The fields of a record have names, so that code can ask for them.
+    /// Returns the row with field names, so that the routine can refer to its fields.
     private static PgRecord named(Frame frame, PgRecord row) {
         if (row.types() instanceof NamedTypes) {
             return row;
@@ -181,7 +181,7 @@ final class AssignmentTarget {
                 new @Nullable Object[type.size()]);
     }
 
-    /// Puts the value of an expression into a place inside of the variable.
+    /// Assigns the value of an expression to an element or a nested field of the variable.
     void store(Frame frame, RoutineExpression formula) {
         var value = formula.plain();
         if (value == null) {

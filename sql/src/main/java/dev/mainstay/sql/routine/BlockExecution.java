@@ -4,14 +4,14 @@ import dev.mainstay.sql.error.SqlException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A block: gives its variables their first values, runs its steps, and with handlers is undone as
-/// a whole before one of them runs.
+/// A PL/pgSQL block: initializes its variables and runs its statements. A block with exception
+/// handlers runs under a savepoint, which is rolled back before a handler runs.
 final class BlockExecution extends RoutineStep {
 
-    /// A variable with what it begins with; null for NULL.
+    /// A variable with its initial value; null for NULL.
     record Variable(VariableSlot slot, @Nullable Assignment value, int line) {}
 
-    /// @param conditions as [ErrorConditions] wants them
+    /// @param conditions condition names or SQLSTATEs; see [ErrorConditions]
     record Handler(List<String> conditions, RoutineStep steps) {}
 
     private final @Nullable String label;
@@ -21,7 +21,7 @@ final class BlockExecution extends RoutineStep {
     private final @Nullable VariableSlot state;
     private final @Nullable VariableSlot message;
 
-    /// @param state what handlers know as SQLSTATE; `message` as SQLERRM; null without handlers
+    /// @param state,message the variables SQLSTATE and SQLERRM; null without handlers
     BlockExecution(
             @Nullable String label,
             List<Variable> variables,

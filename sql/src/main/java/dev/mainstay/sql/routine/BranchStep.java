@@ -6,15 +6,15 @@ import dev.mainstay.sql.type.NamedTypes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// IF, and CASE: the steps of the first condition that holds.
+/// IF or CASE: runs the first branch whose condition holds.
 final class BranchStep extends RoutineStep {
 
-    /// The variable that holds what CASE compares; no name can be written like it.
+    /// The name of the hidden variable for the operand of CASE. No unquoted name can equal it.
     static final String OPERAND = "case operand";
 
     record Branch(RoutineExpression condition, RoutineStep steps) {}
 
-    /// What CASE compares, and the record that has it as its field `value`.
+    /// The operand of CASE, and the record variable that holds it in the field `value`.
     record Operand(VariableSlot slot, RoutineExpression formula) {
 
         void run(Frame frame) {
@@ -34,7 +34,7 @@ final class BranchStep extends RoutineStep {
 
     private final List<Branch> branches;
 
-    /// Null where one of the conditions must hold.
+    /// The ELSE branch; null for a CASE without ELSE, which fails if no branch matches.
     private final @Nullable RoutineStep otherwise;
 
     BranchStep(

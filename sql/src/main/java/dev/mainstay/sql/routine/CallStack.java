@@ -5,15 +5,16 @@ import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// The code that runs in a session at present, the innermost last. One thread.
+/// The routines that are running in a session, innermost last. It supplies the CONTEXT of errors
+/// and notices, and belongs to the session's thread.
 public final class CallStack {
 
-    /// Where a piece of code stands.
+    /// One running routine.
     interface Place {
 
-        /// The lines that it adds to an error's context.
+        /// Returns the routine's lines of an error context.
         ///
-        /// @param isInner whether other code runs in a statement of this one
+        /// @param isInner whether the error arose inside a SQL statement that this routine runs
         String where(boolean isInner);
     }
 
@@ -27,12 +28,13 @@ public final class CallStack {
         places.removeLast();
     }
 
-    /// The whole context of what the innermost code does.
+    /// Returns the context for an event in the innermost routine itself.
     String context() {
         return context(false);
     }
 
-    /// The whole context of what a statement of the innermost code does; null if none runs.
+    /// Returns the context for an event in a SQL statement of the innermost routine, or null if no
+    /// routine runs.
     public @Nullable String ofStatement() {
         return places.isEmpty() ? null : context(true);
     }

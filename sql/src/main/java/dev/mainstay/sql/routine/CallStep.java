@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// CALL in code: variables in the places of OUT parameters take what the procedure gives.
+/// CALL in PL/pgSQL. The variables passed for OUT parameters receive the procedure's results.
 final class CallStep extends RoutineStep {
 
     private final RoutineQuery query;
@@ -17,8 +17,8 @@ final class CallStep extends RoutineStep {
 
     private final List<Argument> arguments;
 
-    /// @param name empty if it is given by its place
-    /// @param variable that it is, or null
+    /// @param name empty for a positional argument
+    /// @param variable the variable that is passed, or null for any other expression
     record Argument(String name, @Nullable AssignmentTarget variable) {}
 
     CallStep(RoutineQuery query, String procedure, List<Argument> arguments, int line) {
@@ -62,7 +62,8 @@ final class CallStep extends RoutineStep {
         throw SqlException.unsupported("CALL of such a procedure in PL/pgSQL");
     }
 
-    /// Null if the procedure does not take these arguments.
+    /// Returns the targets of the OUT parameters, or null if the procedure does not take these
+    /// arguments.
     private @Nullable List<AssignmentTarget> targets(Routine routine) {
         var parameters = routine.parameters();
         int found = 0;

@@ -2,15 +2,15 @@ package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.error.SqlException;
 
-/// Says where an error in new code is. Whoever finds one names the piece of code in which its place
-/// counts, if any; the client wants the place in the whole, or at least the line.
+/// Locates a compile error in a routine's source. The error's position refers to a fragment such as
+/// one expression, but the client needs the position in the whole source, or at least the line.
 final class CompileErrors {
 
     private static final String SELECT = "SELECT ";
 
     private CompileErrors() {}
 
-    /// @param line in which the step begins that is wrong; 0 if it is not known
+    /// @param line the line on which the faulty statement begins, or 0 if it is unknown
     static SqlException placed(SqlException error, String source, String name, int line) {
         int position = error.fields().position();
         var piece = error.fields().query();
@@ -27,7 +27,8 @@ final class CompileErrors {
                         .formatted(name, Math.max(1, line)));
     }
 
-    /// Where a piece of the source begins; its place before it if PERFORM has put a word in front.
+    /// Returns the offset of a fragment in the source, or a negative number. For PERFORM, the
+    /// offset allows for the SELECT that was put in front.
     private static int find(String source, String piece, int line) {
         int from = 0;
         for (int i = 1; i < line; i++) {
@@ -37,7 +38,7 @@ final class CompileErrors {
         if (at < 0 && piece.startsWith(SELECT)) {
             at = indexOf(source, piece.substring(SELECT.length()), from) - SELECT.length();
         }
-        // Blanks stand where INTO was.
+        // The parser has replaced an INTO clause by blanks.
         int gap = piece.indexOf("   ");
         return at < 0 && gap > 0 ? indexOf(source, piece.substring(0, gap), from) : at;
     }

@@ -2,14 +2,14 @@ package dev.mainstay.sql.routine;
 
 import java.util.List;
 
-/// Translated code. Belongs to one session, for as long as the catalog stays.
+/// A compiled routine. It belongs to one session, and is valid until the catalog changes.
 ///
-/// @param name as errors call it: `add(integer,integer)`
+/// @param name the name in error messages: `add(integer,integer)`
 /// @param found the variable FOUND
-/// @param parameterTypes of `$1` and on
-/// @param outputs variables that make up the result, if RETURN does not
-/// @param slots how many variables there are, in all blocks
-/// @param formulas how many expressions
+/// @param parameterTypes the types of `$1`, `$2`, …
+/// @param outputs the variables of the OUT parameters
+/// @param slots the number of variables in all blocks
+/// @param formulas the number of expressions
 record CompiledRoutine(
         String name,
         RoutineStep body,

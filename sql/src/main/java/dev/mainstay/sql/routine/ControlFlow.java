@@ -1,11 +1,12 @@
 package dev.mainstay.sql.routine;
 
-/// How code goes on behind a step.
+/// Where execution continues after a statement.
 enum ControlFlow {
     NEXT,
-    /// Out of the loop or block that [Frame#label] names, or the innermost loop.
+    /// Leave the loop or block that [Frame#label] names, or else the innermost loop.
     EXIT,
-    /// To the next round of such a loop.
+    /// Start the next iteration of the loop that [Frame#label] names, or else of the innermost
+    /// loop.
     CONTINUE,
     RETURN
 }

@@ -11,7 +11,7 @@ final class CursorSteps {
 
     private CursorSteps() {}
 
-    /// @param arguments of a cursor that is declared with its query
+    /// Opens a bound cursor with its arguments.
     static void open(
             Frame frame,
             VariableSlot variable,
@@ -142,7 +142,7 @@ final class CursorSteps {
         }
     }
 
-    /// FOR over a cursor that is declared with its query.
+    /// FOR over a bound cursor.
     static final class Each extends Loop {
 
         private final IntoTargets into;

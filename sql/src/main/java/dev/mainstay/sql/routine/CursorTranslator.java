@@ -11,13 +11,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The part of [PlpgsqlTranslator] that knows cursors.
+/// Translates cursor declarations and statements for [PlpgsqlTranslator].
 final class CursorTranslator {
 
     private final VariableAllocator scopes;
     private final VariableSlot found;
 
-    /// Cursors that have their query, by their variables' numbers.
+    /// The bound cursors, by the numbers of their variables.
     private final Map<Integer, RoutineCursors.Bound> bound = new HashMap<>();
 
     CursorTranslator(VariableAllocator scopes, VariableSlot found) {
@@ -25,7 +25,7 @@ final class CursorTranslator {
         this.found = found;
     }
 
-    /// A declared cursor is a variable that holds its own name.
+    /// Declares a bound cursor: a `refcursor` variable whose initial value is its own name.
     BlockExecution.Variable declare(
             Declaration declaration, BlockStep.Cursor cursor, VariableScope names) {
         var name = declaration.name();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// GET DIAGNOSTICS.
 final class DiagnosticsStep extends RoutineStep {
 
-    /// @param name as `row_count`
+    /// @param name for example `row_count`
     record Item(AssignmentTarget target, String name) {}
 
     private final boolean isStacked;
@@ -48,7 +48,7 @@ final class DiagnosticsStep extends RoutineStep {
         return ControlFlow.NEXT;
     }
 
-    /// Whether there is such an item.
+    /// Returns true if GET [STACKED] DIAGNOSTICS has an item of this name.
     static boolean isKnown(boolean isStacked, String name) {
         return isStacked
                 ? switch (name.toLowerCase(Locale.ROOT)) {

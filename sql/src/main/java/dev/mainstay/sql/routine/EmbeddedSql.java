@@ -6,7 +6,7 @@ import dev.mainstay.sql.type.NamedTypes;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A statement of SQL in code, with what the session has made of it. Belongs to one session.
+/// A SQL statement inside a routine, with its cached prepared form. It belongs to one session.
 public final class EmbeddedSql {
 
     private final String text;
@@ -27,12 +27,15 @@ public final class EmbeddedSql {
         return statement;
     }
 
-    /// What [#keep] was given, as long as variables of type `record` have the same fields.
+    /// Returns the object cached by [#keep], or null if a `record` variable has other fields by
+    /// now.
     public @Nullable Object prepared(@Nullable Object[] values) {
         return prepared != null && RecordShapes.hold(shapes, values) ? prepared : null;
     }
 
-    /// @param variables that it was prepared with
+    /// Caches the prepared statement.
+    ///
+    /// @param variables the variables with which it was analyzed
     public void keep(Object made, @Nullable VariableResolver variables) {
         prepared = made;
         shapes = variables instanceof RecordShapes seen ? seen.used() : Map.of();

@@ -7,13 +7,13 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Errors by the names that code gives them, as `duplicate_object`, or by their SQLSTATE.
+/// Matches errors with PL/pgSQL's condition names, such as `duplicate_object`, and with SQLSTATEs.
 final class ErrorConditions {
 
     private static final String OTHERS = "others";
     private static final int CODE_LENGTH = 5;
 
-    /// Names that only code uses.
+    /// Condition names that [SqlState] does not have.
     private static final Map<String, String> OTHER_NAMES =
             Map.ofEntries(
                     Map.entry("INVALID_LOCATOR_SPECIFICATION", "0F001"),
@@ -34,7 +34,7 @@ final class ErrorConditions {
 
     private ErrorConditions() {}
 
-    /// Whether a name means something.
+    /// Throws 42704 if the condition is unknown.
     static void check(String condition) {
         if (!condition.equalsIgnoreCase(OTHERS) && code(condition) == null) {
             throw new SqlException(
@@ -43,7 +43,7 @@ final class ErrorConditions {
         }
     }
 
-    /// The code behind a name; null if there is none.
+    /// Returns the SQLSTATE of a condition, or null.
     static @Nullable String code(String condition) {
         var name = condition.toUpperCase(Locale.ROOT);
         for (var state : SqlState.values()) {
@@ -63,7 +63,8 @@ final class ErrorConditions {
         return isCode ? condition : null;
     }
 
-    /// Code leaves out the name of a condition's class.
+    /// Returns true if the constant has this condition name, which lacks a class prefix such as
+    /// `T_R_`.
     private static boolean isCalled(SqlState state, String name) {
         var whole = state.name();
         if (!whole.endsWith(name)) {
@@ -75,7 +76,7 @@ final class ErrorConditions {
         };
     }
 
-    /// The condition that a code is nearest to.
+    /// Returns the constant for a SQLSTATE, or RAISE_EXCEPTION if there is none.
     static SqlState state(String code) {
         for (var state : SqlState.values()) {
             if (state.code().equals(code)) {
@@ -85,7 +86,8 @@ final class ErrorConditions {
         return SqlState.RAISE_EXCEPTION;
     }
 
-    /// OTHERS leaves out what shall end the statement.
+    /// Returns true if one of the conditions catches the error. OTHERS catches neither a cancel nor
+    /// a failed ASSERT.
     static boolean match(List<String> conditions, SqlException error) {
         var code = error.code();
         for (var condition : conditions) {

@@ -2,7 +2,7 @@ package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.error.SqlException;
 
-/// The lines of an error's context, the innermost first.
+/// Adds lines to the CONTEXT of an error, innermost first.
 final class ErrorContext {
 
     private ErrorContext() {}
@@ -12,19 +12,21 @@ final class ErrorContext {
         return error.withWhere(inner == null ? line : inner + "\n" + line);
     }
 
-    /// With all that runs now: the error keeps it, also when it is raised again.
+    /// Adds the whole call stack, and marks the context as complete, so that raising the error
+    /// again keeps it.
     static SqlException whole(SqlException error, CallStack calls) {
         return add(error, calls.context()).withWholeWhere();
     }
 
-    /// A piece of SQL in which the error came up; not if the error points into it anyway.
+    /// Adds a line for the SQL in which the error arose, unless the error's position already points
+    /// into that SQL.
     static SqlException within(SqlException error, String line) {
         return error.fields().query() != null && error.fields().where() == null
                 ? error
                 : add(error, line);
     }
 
-    /// An error of a statement whose text is not the client's.
+    /// Attributes an error to a statement inside a routine, whose text the client has not sent.
     static SqlException ofStatement(SqlException error, String text) {
         if (error.fields().position() > 0 && error.fields().query() == null) {
             return error.withQuery(text);

@@ -20,34 +20,34 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One run of some code: the values of its variables, and where it stands.
+/// One invocation of a routine: the values of its variables, and its current statement.
 final class Frame implements AutoCloseable, CallStack.Place {
 
     final RoutineHost host;
     final CompiledRoutine code;
     final @Nullable Object[] values;
 
-    /// What formulas have compiled for this run, by their numbers.
+    /// The compiled evaluator of each [RoutineExpression], by the expression's number.
     final @Nullable Evaluator[] evaluators;
 
-    /// What EXIT or CONTINUE has named.
+    /// The label of the EXIT or CONTINUE in progress.
     @Nullable String label;
 
-    /// The error that a handler around the present step looks at.
+    /// The error that the enclosing exception handler has caught.
     @Nullable SqlException handled;
 
     RoutineResults results;
 
-    /// How many rows the last statement has touched.
+    /// ROW_COUNT of the last SQL statement.
     long rowCount;
 
-    /// Where it stands; null if `line` and `place` say it. Line 0 is none.
+    /// The current statement; if null, `line` and `place` describe the position. Line 0 is unknown.
     private @Nullable RoutineStep step;
 
     private int line;
     private String place = "";
 
-    /// The SQL that runs for the present step.
+    /// The SQL that the current statement is running.
     private @Nullable String asked;
 
     private @Nullable Execution execution;
@@ -55,7 +55,7 @@ final class Frame implements AutoCloseable, CallStack.Place {
 
     private record Conversion(int from, int to, int typmod) {}
 
-    /// A compiled conversion of what is in `cell`.
+    /// A compiled cast, which reads its input from `cell`.
     private record Converter(@Nullable Object[] cell, Evaluator evaluator, Execution execution) {}
 
     Frame(RoutineHost host, CompiledRoutine code, RoutineResults results) {
@@ -67,7 +67,7 @@ final class Frame implements AutoCloseable, CallStack.Place {
         step = code.body();
     }
 
-    /// Makes it ready for another run.
+    /// Resets the frame for another invocation.
     void begin(RoutineResults next) {
         results = next;
         Arrays.fill(values, null);
@@ -81,13 +81,13 @@ final class Frame implements AutoCloseable, CallStack.Place {
         return host.env().catalog();
     }
 
-    /// Says where it stands, for errors.
+    /// Records the current statement, for error contexts.
     void at(RoutineStep present) {
         step = present;
         asked = null;
     }
 
-    /// Says that a step runs this SQL.
+    /// Records the SQL that the current statement runs, for error contexts.
     void ask(String text) {
         asked = text;
     }
@@ -97,14 +97,16 @@ final class Frame implements AutoCloseable, CallStack.Place {
         return isInner && asked != null ? "SQL statement \"" + asked + "\"\n" + where() : where();
     }
 
-    /// @param wanted as `during statement block local variable initialization`
+    /// Records a position outside any statement.
+    ///
+    /// @param wanted for example `during statement block local variable initialization`
     void at(int present, String wanted) {
         step = null;
         line = present;
         place = wanted;
     }
 
-    /// The place as a line of an error's context.
+    /// Returns the current position as a line of an error context.
     String where() {
         var present = step;
         var text = "PL/pgSQL function " + code.name();
@@ -128,7 +130,7 @@ final class Frame implements AutoCloseable, CallStack.Place {
         return values[slot.number() - 1];
     }
 
-    /// Stores a value that fits already.
+    /// Stores a value that already has the variable's type.
     void set(VariableSlot slot, @Nullable Object value) {
         if (value == null && slot.isNotNull()) {
             throw new SqlException(
@@ -139,12 +141,12 @@ final class Frame implements AutoCloseable, CallStack.Place {
         values[slot.number() - 1] = value;
     }
 
-    /// Stores a value of some other type.
+    /// Coerces a value of type `type` to the variable's type, and stores it.
     void set(VariableSlot slot, @Nullable Object value, int type) {
         set(slot, fit(value, type, slot.type(), slot.typmod()));
     }
 
-    /// A value as another type has it, if need be by its text.
+    /// Coerces a value by an assignment cast, or else through text.
     @Nullable Object fit(@Nullable Object value, int from, int to, int typmod) {
         if (from == to && typmod < 0) {
             return value;
@@ -156,7 +158,8 @@ final class Frame implements AutoCloseable, CallStack.Place {
         return convert(value, new Conversion(from, to, typmod));
     }
 
-    /// The value, of the base type of `type`, once it has passed the constraints of that domain.
+    /// Checks a value of the base type against the constraints of `type`, if that is a domain, and
+    /// returns the value.
     @Nullable Object checkDomain(@Nullable Object value, int type) {
         int base = RowTypes.base(catalog(), type);
         return base == type ? value : convert(value, new Conversion(base, type, -1));
@@ -176,8 +179,8 @@ final class Frame implements AutoCloseable, CallStack.Place {
         return new Converter(cell, Evaluators.compile(expression, running), running);
     }
 
-    /// A row as a value of `type`, whose fields are `wanted`. Every row that code puts into a
-    /// variable or a result of a row type comes through here, so that its fields obey the declared
+    /// Coerces a row to `type`, whose fields are `wanted`. Every row that a routine puts into a
+    /// variable or a result of a row type passes through here, so that its fields obey the declared
     /// type modifiers and domains.
     PgRecord fitRow(PgRecord record, NamedTypes wanted, int type) {
         int base = RowTypes.base(catalog(), type);
@@ -187,7 +190,7 @@ final class Frame implements AutoCloseable, CallStack.Place {
         return fitted;
     }
 
-    /// Missing fields are null, and surplus ones are left out.
+    /// Coerces each field. Missing fields become null, and surplus fields are dropped.
     private @Nullable Object[] fitFields(PgRecord record, NamedTypes wanted) {
         @Nullable Object[] fields = new @Nullable Object[wanted.size()];
         int next = 0;
@@ -216,9 +219,9 @@ final class Frame implements AutoCloseable, CallStack.Place {
                                 AccessControl.checkSchema(host.env(), catalog(), schema)));
     }
 
-    /// Of a value that no text names.
+    /// Analyzes a cast of `$1`.
     private Expr conversion(Conversion wanted) {
-        // The type of a literal in a row that nobody has asked for another one.
+        // An untyped literal in a row counts as text.
         int from = wanted.from == Oids.UNKNOWN ? Oids.TEXT : wanted.from;
         var context = new AnalyzerContext(catalog(), host.env().formats(), List.of(from), null);
         return new Analyzer(context).conversion(from, wanted.to, wanted.typmod);
@@ -232,7 +235,7 @@ final class Frame implements AutoCloseable, CallStack.Place {
         return RowTypes.type(catalog(), oid);
     }
 
-    /// As output shows it.
+    /// Returns the value's text output, or null.
     @Nullable String text(@Nullable Object value, int type) {
         return value == null ? null : type(type).codec().format(value, host.env().formats());
     }

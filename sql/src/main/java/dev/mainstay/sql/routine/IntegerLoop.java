@@ -4,7 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
-/// FOR over integers. The variable is the loop's own.
+/// FOR over a range of integers. The loop declares its own variable.
 final class IntegerLoop extends Loop {
 
     private final VariableSlot variable;

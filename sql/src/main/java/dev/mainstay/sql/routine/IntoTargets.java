@@ -5,12 +5,12 @@ import dev.mainstay.sql.type.PgRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The variables that take a row: one by one, or one that takes it as a whole.
+/// The targets of INTO or of a FOR loop: one variable for each column, or one for the whole row.
 ///
-/// @param isStrict whether there must be exactly one
+/// @param isStrict whether the query must return exactly one row
 record IntoTargets(List<AssignmentTarget> targets, boolean isStrict) {
 
-    /// @param row null if there was none: then all become null
+    /// Assigns a row to the targets. A null `row` sets them all to null.
     void set(Frame frame, List<RowColumn> columns, @Nullable Object @Nullable [] row) {
         var first = targets.getFirst();
         if (targets.size() == 1 && first.takesRow(frame)) {

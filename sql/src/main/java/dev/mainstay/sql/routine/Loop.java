@@ -2,7 +2,7 @@ package dev.mainstay.sql.routine;
 
 import org.jspecify.annotations.Nullable;
 
-/// What all loops have: a label and steps.
+/// The superclass of all loops: a label and a body.
 abstract class Loop extends RoutineStep {
 
     private final @Nullable String label;
@@ -14,7 +14,7 @@ abstract class Loop extends RoutineStep {
         this.steps = steps;
     }
 
-    /// One round; null if the loop goes on, else how the code goes on behind it.
+    /// Runs one iteration. Returns null to keep looping, or else where execution continues.
     final @Nullable ControlFlow round(Frame frame) {
         frame.host.env().checkCancelled();
         var flow = steps.run(frame);

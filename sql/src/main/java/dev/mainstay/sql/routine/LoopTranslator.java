@@ -6,7 +6,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Oids;
 import org.jspecify.annotations.Nullable;
 
-/// The part of [PlpgsqlTranslator] that knows loops, and what leaves them.
+/// Translates loops, EXIT and CONTINUE for [PlpgsqlTranslator].
 final class LoopTranslator {
 
     private final VariableAllocator scopes;

@@ -6,9 +6,9 @@ import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A function in PL/pgSQL.
+/// The body of a PL/pgSQL routine.
 ///
-/// @param inputs the variables that take the arguments
+/// @param inputs the variables that receive the arguments
 record PlpgsqlBody(CompiledRoutine code, List<VariableSlot> inputs)
         implements RoutineExecutor.Body {
 
@@ -44,7 +44,7 @@ record PlpgsqlBody(CompiledRoutine code, List<VariableSlot> inputs)
         }
     }
 
-    /// The end is reached without RETURN: that is fine if nothing is missing then.
+    /// Sets the result if the body has ended without RETURN, or fails if RETURN is required.
     private void finish(Frame frame, ControlFlow flow) {
         var results = frame.results;
         if (results.isVoid()) {

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Turns PL/pgSQL as it was read into [RoutineStep]s: finds the variables that it names, and
-/// refuses what can't be.
+/// Compiles the syntax tree of PL/pgSQL into [RoutineStep]s: resolves variables and labels, and
+/// rejects invalid statements. PostgreSQL: `pl_comp.c` and `pl_gram.y`.
 final class PlpgsqlTranslator {
 
     private final VariableAllocator scopes;
@@ -22,14 +22,14 @@ final class PlpgsqlTranslator {
     private final RoutineResults shape;
     private final CursorTranslator cursors;
 
-    /// Whether RETURN with a value makes no sense, because OUT parameters are the result.
+    /// Whether OUT parameters form the result, so that RETURN must have no value.
     private final boolean hasOutputs;
 
-    /// The line of the innermost step that was wrong.
+    /// The line of the innermost statement that failed to compile, or 0.
     private int failed;
 
     /// @param found the variable FOUND
-    /// @param shape what the function gives back
+    /// @param shape describes the routine's result type
     PlpgsqlTranslator(
             VariableAllocator scopes,
             VariableSlot found,
@@ -121,7 +121,7 @@ final class PlpgsqlTranslator {
     }
 
     private RoutineStep each(BlockStep.EachOfCursor each, VariableScope names) {
-        // Its variable is its own.
+        // The loop declares its own record variable.
         var inner = VariableScope.ofLoop(names, each.label());
         var row = scopes.slot(inner, each.targets().getFirst(), Oids.RECORD);
         return cursors.each(each, row, steps(each.steps(), inner, each.line()), names);
@@ -201,7 +201,7 @@ final class PlpgsqlTranslator {
                 block.label(), variables, steps, handlers, state, message, block.line());
     }
 
-    /// Null for an alias.
+    /// Declares a variable. Returns null for an alias.
     private BlockExecution.@Nullable Variable variable(
             Declaration declaration, VariableScope names) {
         var name = declaration.name();
@@ -241,7 +241,7 @@ final class PlpgsqlTranslator {
                                     + " NOT NULL")
                     .placedAt(1, "not");
         }
-        // Its first value may name an outer variable that it hides.
+        // The initial value may refer to an outer variable that the new one hides.
         var before = names.copy();
         var slot =
                 scopes.slot(
@@ -271,7 +271,7 @@ final class PlpgsqlTranslator {
         return new BranchStep("IF", null, branches, otherwise, choice.line());
     }
 
-    /// What is compared becomes the field of a record, so that it is computed once.
+    /// Translates CASE. The operand is stored in a hidden record, so that it is computed only once.
     private RoutineStep choice(BlockStep.Choice choice, VariableScope outer) {
         var text = choice.operand();
         var names = new VariableScope(outer, null);

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// RAISE: an error, or something that the client is told.
+/// RAISE: throws an error, or sends a notice to the client.
 final class RaiseStep extends RoutineStep {
 
     private static final String EXCEPTION = "EXCEPTION";
@@ -19,7 +19,7 @@ final class RaiseStep extends RoutineStep {
     private final List<RoutineExpression> arguments;
     private final Map<String, RoutineExpression> options;
 
-    /// @param options by their names, as `hint`
+    /// @param options the items of USING by name, such as `hint`
     RaiseStep(
             String level,
             @Nullable String condition,
@@ -124,7 +124,7 @@ final class RaiseStep extends RoutineStep {
         return message.toString();
     }
 
-    /// How many arguments a format asks for.
+    /// Returns the number of `%` placeholders in a format.
     static int places(String format) {
         int count = 0;
         for (int i = format.indexOf('%'); i >= 0; i = format.indexOf('%', i + 1)) {

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Names with the values of the moment, for one analysis: it remembers on which fields of records
-/// that has relied.
+/// Resolves variables for one analysis, using their current values. It records which fields of
+/// `record` variables the analysis saw, since the result is valid only while those stay the same.
 final class RecordShapes implements VariableResolver {
 
     private final VariableScope names;
@@ -31,7 +31,7 @@ final class RecordShapes implements VariableResolver {
         return used.isEmpty() ? Map.of() : used;
     }
 
-    /// Whether records still have the fields on which an analysis relied.
+    /// Returns true if the records still have the fields that an analysis saw.
     static boolean hold(Map<Integer, NamedTypes> used, @Nullable Object[] values) {
         for (var shape : used.entrySet()) {
             if (!(values[shape.getKey() - 1] instanceof PgRecord row)
@@ -61,7 +61,7 @@ final class RecordShapes implements VariableResolver {
         return hasType ? typed(found) : found.variable();
     }
 
-    /// A row of a table is of its type, whatever holds it.
+    /// Returns a `record` variable with the composite type of the row that it holds now.
     private Variable typed(VariableScope.Found found) {
         int number = found.slot().number();
         int type = values[number - 1] instanceof PgRecord row ? row.typeOid() : Oids.RECORD;

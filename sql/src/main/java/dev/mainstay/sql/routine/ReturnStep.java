@@ -12,7 +12,7 @@ final class ReturnStep extends RoutineStep {
     private final boolean isNext;
     private final VariableSlot found;
 
-    /// @param isNext whether the function goes on behind it
+    /// @param isNext whether execution continues afterwards, as for RETURN NEXT and RETURN QUERY
     ReturnStep(
             @Nullable RoutineExpression value,
             @Nullable RoutineQuery query,

@@ -2,21 +2,20 @@ package dev.mainstay.sql.routine;
 
 import org.jspecify.annotations.Nullable;
 
-/// A place from which a function is called, perhaps often: by one expression of a statement, or by
-/// a trigger.
+/// The cached state of one caller of a routine: an expression in a statement, or a trigger.
 final class RoutineCallSite {
 
     final Signature signature;
 
-    /// What it gives, without any value.
+    /// An empty result, which describes the result type.
     final RoutineResults shape;
 
     final RoutineExecutor.Body body;
 
-    /// The catalog's state for which it was made.
+    /// The catalog epoch for which the site is valid.
     final long epoch;
 
-    /// The frame of an earlier call, with all that it has compiled; null while one is at work.
+    /// The frame of an earlier call, kept for its compiled expressions; null while it is in use.
     private @Nullable Frame idle;
 
     RoutineCallSite(
@@ -37,7 +36,7 @@ final class RoutineCallSite {
         return frame;
     }
 
-    /// After a call that went well.
+    /// Keeps the frame of a successful call for reuse.
     void giveBack(Frame frame) {
         if (idle == null) {
             idle = frame;

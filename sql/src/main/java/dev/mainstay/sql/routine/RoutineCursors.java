@@ -16,22 +16,23 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The session's cursors, as code uses them: a variable holds the name of one.
+/// Opens, fetches from and closes the session's cursors for PL/pgSQL. A `refcursor` variable holds
+/// a cursor's name.
 final class RoutineCursors {
 
     private RoutineCursors() {}
 
-    /// A query that a cursor is declared with.
+    /// The query of a bound cursor.
     ///
-    /// @param parameters variables that its arguments go to
-    /// @param names that the query knows
+    /// @param parameters the variables that receive the cursor's arguments
+    /// @param names the variables that the query can refer to
     record Bound(
             List<VariableSlot> parameters,
             String query,
             VariableScope names,
             @Nullable Boolean isScroll) {}
 
-    /// Opens a cursor for a query; the variable learns its name.
+    /// Opens a cursor for a query, and stores the cursor's name in the variable.
     static void open(
             Frame frame,
             VariableSlot variable,
@@ -123,11 +124,11 @@ final class RoutineCursors {
         return frame.host.run(command, given, false);
     }
 
-    /// Gives a declared query its arguments.
+    /// The arguments of a bound cursor.
     record Arguments(List<Assignment> assignments) {
 
         void set(Frame frame) {
-            // All are computed before one is set: they may name the same variables.
+            // Compute all values before assigning any, since they may refer to the same variables.
             var values = new ArrayList<@Nullable Object>();
             assignments.forEach(one -> values.add(one.formula().value(frame)));
             for (int i = 0; i < values.size(); i++) {

@@ -27,35 +27,36 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the functions that users made, and DO. Belongs to one session.
+/// Runs user-defined functions, procedures, trigger functions and DO blocks, and caches their
+/// compiled bodies. It belongs to one session.
 public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
 
     private static final int KEPT = 500;
     private static final int SITES_KEPT = 100;
 
-    /// Of a function that gives one value.
+    /// The memory budget for routines that return no set, and so reserve nothing.
     private static final StatementMemory UNUSED = new StatementMemory(0, Long.MAX_VALUE);
 
     private final RoutineHost host;
     private final Surroundings surroundings;
 
-    /// What was translated at `epoch`.
+    /// The bodies compiled at catalog epoch `epoch`.
     private final Map<Signature, Body> bodies = new HashMap<>();
 
     private long epoch;
 
     private int depth;
 
-    /// By the [CallSite] or [Trigger] that calls.
+    /// The cached sites, by the calling [CallSite] or [Trigger].
     private final IdentityHashMap<Object, RoutineCallSite> sites = new IdentityHashMap<>();
 
-    /// What a call changes in the session while it lasts.
+    /// The session's part in a call: the privilege check, and the state that lasts for the call.
     public interface Surroundings {
 
-        /// That the session's user may call a function.
+        /// Throws unless the current user may execute the routine.
         void check(Routine routine);
 
-        /// Runs the code of a function, with its settings and in a view that fits it.
+        /// Runs a routine's body with the routine's settings, and with the read view that it needs.
         <T extends @Nullable Object> T within(Routine routine, Inner<T> code);
 
         @FunctionalInterface
@@ -64,7 +65,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         }
     }
 
-    /// Code that is ready to run.
+    /// A compiled routine body.
     sealed interface Body permits PlpgsqlBody, SqlBody {
 
         void run(
@@ -120,7 +121,8 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         }
     }
 
-    /// Lets no row be written that stays as it is.
+    /// Implements `suppress_redundant_updates_trigger`: returns null for an update that changes
+    /// nothing.
     private @Nullable PgRecord changed(
             Trigger trigger,
             TriggerEvent event,
@@ -142,7 +144,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         return before != null && now != null && isSame(before, now) ? null : now;
     }
 
-    /// Equal values may still look different, as 2.0 and 2.00 do.
+    /// Compares the text output too, because equal values such as 2.0 and 2.00 may look different.
     private boolean isSame(PgRecord before, PgRecord now) {
         if (!before.equals(now)) {
             return false;
@@ -185,7 +187,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         return run(site, arguments);
     }
 
-    /// What was made for a caller, if the catalog is still the same.
+    /// Returns the cached site of a caller, or null if there is none for the current catalog.
     private @Nullable RoutineCallSite site(Object caller) {
         var known = sites.get(caller);
         return known == null || known.epoch != catalog().epoch() ? null : known;
@@ -249,13 +251,13 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                 : procedural(signature);
     }
 
-    /// The parameters of a function in SQL, for an analysis of its body.
+    /// Returns the parameters of a SQL function, for analyzing its body.
     public static VariableResolver parameters(Routine routine, CatalogView catalog) {
         var names = SqlBody.names(routine, routine.inputTypes(), new VariableAllocator(catalog));
         return new RecordShapes(names, new @Nullable Object[routine.inputTypes().size()], true);
     }
 
-    /// Throws what is wrong with a new function's code.
+    /// Validates the body of a new routine, and throws its first error.
     public static void check(Routine routine, CatalogView catalog, Formats formats) {
         var types = routine.parameters().stream().map(Routine.Parameter::type).toList();
         var signature = new Signature(routine, types, routine.returnType(), null, List.of());
@@ -314,10 +316,12 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         return new PlpgsqlBody(code, inputs);
     }
 
-    /// What a piece of code has around it.
+    /// The parameters and the result type of the routine being compiled.
     private record Outside(List<Integer> types, List<VariableSlot> outputs, RoutineResults shape) {}
 
-    /// @param title by which errors call it, with its parameters
+    /// Parses and compiles PL/pgSQL.
+    ///
+    /// @param title the routine's name with its parameter types, for errors
     private static CompiledRoutine code(
             String source,
             String name,
@@ -346,7 +350,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                 scopes.formulas());
     }
 
-    /// DO.
+    /// Runs a DO block.
     public void run(String text) {
         var results = new RoutineResults(false, Types.get(Oids.VOID), null, memory());
         var code =

@@ -19,7 +19,8 @@ import dev.mainstay.sql.type.NamedTypes;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// An expression in code. Most are computed by themselves; one that reads tables runs as a query.
+/// An expression in a routine. A simple expression is evaluated directly; any other, such as one
+/// that reads tables, runs as a SELECT.
 final class RoutineExpression {
 
     private static final String SELECT = "SELECT ";
@@ -28,7 +29,7 @@ final class RoutineExpression {
     private final VariableScope names;
     private final int number;
 
-    /// To which the value is fitted; 0 for none.
+    /// The type to coerce the value to, or 0.
     private final int wanted;
 
     private final int typmod;
@@ -40,7 +41,7 @@ final class RoutineExpression {
     private @Nullable EmbeddedSql command;
     private int type;
 
-    /// @param number among the formulas of its code
+    /// @param number the index among the routine's expressions
     RoutineExpression(String text, VariableScope names, int number, int wanted, int typmod) {
         this.text = text;
         this.names = names;
@@ -51,7 +52,7 @@ final class RoutineExpression {
         plain = plain(query);
     }
 
-    /// The expression that a whole SELECT is; null if it is more.
+    /// Returns the expression of `SELECT expression`, or null if the query has any other clause.
     static @Nullable RoutineExpression of(
             RawStmt query, String text, VariableScope names, int wanted) {
         var formula = new RoutineExpression(query, text, names, wanted);
@@ -68,7 +69,7 @@ final class RoutineExpression {
         this.plain = plain(query);
     }
 
-    /// Whether it is computed without a query.
+    /// Returns true if the expression can be evaluated without running a query.
     boolean isComputed(Frame frame) {
         if (command == null && expression == null) {
             analyze(frame);
@@ -97,7 +98,7 @@ final class RoutineExpression {
                         .withQuery(text);
     }
 
-    /// What is computed, if it is nothing but an expression.
+    /// Returns the only target of a SELECT without other clauses, or null.
     private static @Nullable Expression plain(RawStmt query) {
         if (!(query.stmt() instanceof SelectStmt select) || select.targetList().size() != 1) {
             return null;
@@ -130,7 +131,7 @@ final class RoutineExpression {
         return plain;
     }
 
-    /// The type of the last value.
+    /// Returns the type of the last computed value.
     int type() {
         return type;
     }
@@ -166,7 +167,8 @@ final class RoutineExpression {
         };
     }
 
-    /// A constant is computed ahead, as PostgreSQL does: what fails then is another place.
+    /// Folds constants ahead of time, as PostgreSQL does. An error in folding has another context
+    /// than one at run time.
     private Expr folded(Expr known, Frame frame) {
         if (known instanceof Expr.Const || known instanceof Expr.Param) {
             return known;
@@ -183,7 +185,8 @@ final class RoutineExpression {
         return ErrorContext.within(placed(error, text), "SQL expression \"" + text + "\"");
     }
 
-    /// Whether it calls a function that sees what its caller does: one in code that is STABLE.
+    /// Returns true if the expression calls a user's function that is not VOLATILE, and so reads
+    /// with its caller's snapshot.
     private static boolean callsReader(Expr expression, CatalogView catalog) {
         return ExprTree.contains(
                 expression,
@@ -212,7 +215,7 @@ final class RoutineExpression {
         }
     }
 
-    /// The single value of a query.
+    /// Runs the expression as a query, and returns its single value.
     private @Nullable Object ask(Frame frame) {
         if (command == null) {
             throw new AssertionError(text);

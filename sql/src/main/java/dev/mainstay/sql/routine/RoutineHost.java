@@ -9,51 +9,57 @@ import dev.mainstay.sql.function.RowColumn;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The session, for the code that runs in it. One thread.
+/// What a running routine needs from its session, like PostgreSQL's SPI. It belongs to the
+/// session's thread.
 public interface RoutineHost {
 
     Env env();
 
-    /// The code that runs now.
+    /// Returns the stack of running routines.
     CallStack calls();
 
-    /// What expressions are computed in; the caller closes it.
+    /// Returns a context for evaluating expressions, which the caller must close.
     ///
-    /// @param values of `$1` and on, which may change
+    /// @param values the values of `$1`, `$2`, …, which may change between evaluations
     Execution execution(@Nullable Object[] values);
 
     List<RawStmt> parse(String text);
 
-    /// Begins to run a statement; the caller closes its rows. What was written before shows to it.
+    /// Starts a statement, which sees all earlier writes. The caller must close its rows.
     ///
-    /// @param given what it knows beside the catalog
-    /// @param isLasting whether others run before its last row is read
+    /// @param given the statement's parameters and variables
+    /// @param isLasting whether other statements may run before its last row is read
     Answer run(EmbeddedSql command, Given given, boolean isLasting);
 
-    /// @param types of `$1` and on
-    /// @param variables null if it has none but these
-    /// @param values of all of them
+    /// The parameters and variables of a statement.
+    ///
+    /// @param types the types of `$1`, `$2`, …
+    /// @param variables null if there are only numbered parameters
+    /// @param values the values of the parameters and variables
     record Given(
             List<Integer> types, @Nullable VariableResolver variables, @Nullable Object[] values) {}
 
-    /// @param columns null if it gives no rows: then they only count
-    /// @param isCounted whether it is a query or changes rows
-    /// @param isChange whether it changes rows; then it is over, and the rows are kept
+    /// The result of a statement.
+    ///
+    /// @param columns null if the statement returns no rows; then `rows` serves only to count
+    /// @param isCounted whether the statement is a query or changes rows
+    /// @param isChange whether it changes rows; then it has finished, and `rows` is buffered
     record Answer(
             @Nullable List<RowColumn> columns, Rows rows, boolean isCounted, boolean isChange) {}
 
-    /// What was written before shows to what follows, unless the function always sees the same.
+    /// Makes earlier writes visible to what follows, unless the routine keeps its caller's
+    /// snapshot.
     void look();
 
     boolean hasCursor(String name);
 
-    /// One that no cursor of this session has in its name yet.
+    /// Returns an unused number for the name of an unnamed cursor.
     long newNumber();
 
-    /// From now on all changes can be taken back alone.
+    /// Sets a savepoint.
     Savepoint savepoint();
 
-    /// Ends with one of its methods.
+    /// A savepoint, which must be either released or rolled back.
     interface Savepoint {
 
         void release();
@@ -61,6 +67,6 @@ public interface RoutineHost {
         void rollback();
     }
 
-    /// COMMIT or ROLLBACK in the midst of code, where that is allowed.
+    /// Runs COMMIT or ROLLBACK inside a routine, where that is allowed.
     void end(boolean isCommit);
 }

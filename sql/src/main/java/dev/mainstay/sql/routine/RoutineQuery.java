@@ -10,18 +10,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// SQL in code, run as a statement: written there, or computed.
+/// A SQL statement in a routine: static, or dynamic as in EXECUTE.
 sealed interface RoutineQuery {
 
-    /// Begins to run it, and what is written before it in the same text.
+    /// Starts the statement. Of several statements in one string, all but the last run to their
+    /// end.
     ///
     /// @param isLasting see [RoutineHost#run]
     Answer run(Frame frame, boolean isLasting);
 
-    /// Errors of the statement as the client shall see them.
+    /// Adds the statement to the context of an error.
     SqlException explain(SqlException error);
 
-    /// A statement as it is written.
+    /// A static statement.
     record Written(EmbeddedSql command, VariableScope names) implements RoutineQuery {
 
         static Written of(String text, VariableScope names) {
@@ -61,7 +62,7 @@ sealed interface RoutineQuery {
         }
     }
 
-    /// A statement that an expression gives, with arguments.
+    /// A dynamic statement: an expression for its text, and the arguments of USING.
     final class Computed implements RoutineQuery {
 
         private final RoutineExpression text;

@@ -15,14 +15,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a function gives back: a value, or with `isSet` a list of them.
+/// The result type of a routine, and the result of one call: a value, or with `isSet` a list of
+/// values.
 final class RoutineResults {
 
     final boolean isSet;
     final int type;
     private final PgType plain;
 
-    /// The fields of the rows it gives; null if it gives plain values, or rows of any kind.
+    /// The fields of the result rows; null for a scalar type, or a `record` of unknown shape.
     private final @Nullable NamedTypes row;
 
     private final StatementMemory memory;
@@ -37,7 +38,7 @@ final class RoutineResults {
         this.memory = memory;
     }
 
-    /// One of the same kind, for another call.
+    /// Returns an empty result of the same type, for another call.
     RoutineResults fresh(StatementMemory others) {
         return new RoutineResults(isSet, plain, row, others);
     }
@@ -50,7 +51,7 @@ final class RoutineResults {
         return type == Oids.VOID;
     }
 
-    /// Whether RETURN without a value is enough.
+    /// Returns true if RETURN needs no value.
     boolean mayBeEmpty() {
         return isVoid() || type == Oids.EVENT_TRIGGER;
     }
@@ -76,7 +77,8 @@ final class RoutineResults {
         values.add(next);
     }
 
-    /// What RETURN gives as the function's result: rows must have its types already.
+    /// Coerces the value of RETURN to the result type. The fields of a row must already have the
+    /// right types.
     @Nullable Object fitExactly(Frame frame, @Nullable Object result, int from) {
         if (result instanceof PgRecord record
                 && row != null
@@ -109,7 +111,7 @@ final class RoutineResults {
         }
     }
 
-    /// A value of another type as the function's result.
+    /// Coerces a value of type `from` to the result type.
     @Nullable Object fit(Frame frame, @Nullable Object result, int from) {
         if (result == null) {
             return plain.kind() == TypeKind.DOMAIN ? frame.checkDomain(null, type) : null;
@@ -135,7 +137,7 @@ final class RoutineResults {
         return frame.fitRow(record, row, type);
     }
 
-    /// That a query has the columns of the function's rows.
+    /// Checks that a query's columns match the result type, for RETURN QUERY.
     void check(List<RowColumn> columns) {
         if (row == null && type == Oids.RECORD) {
             return;
@@ -166,7 +168,7 @@ final class RoutineResults {
         }
     }
 
-    /// Columns are told without the domains that they have.
+    /// Returns a domain's base type, as which a query reports the column.
     private static int base(PgType type) {
         return type.kind() == TypeKind.DOMAIN ? type.base() : type.oid();
     }
@@ -175,16 +177,16 @@ final class RoutineResults {
         return new SqlException(SqlState.DATATYPE_MISMATCH, message).withDetail(detail);
     }
 
-    /// A row of a query as an element of the set.
+    /// Converts a row of a query to an element of the result set.
     ///
-    /// @param columns of the query, which have passed [#check]
+    /// @param columns the query's columns, which have passed [#check]
     @Nullable Object element(Frame frame, NamedTypes columns, @Nullable Object[] fields) {
         return isRow()
                 ? fit(frame, RowTypes.record(columns, fields.clone()), Oids.RECORD)
                 : fit(frame, fields[0], columns.getFirst().oid());
     }
 
-    /// The values of OUT parameters as a result.
+    /// Returns the values of the OUT parameters as the result.
     @Nullable Object ofOutputs(Frame frame) {
         var outputs = frame.code.outputs();
         if (outputs.size() == 1 && row == null) {

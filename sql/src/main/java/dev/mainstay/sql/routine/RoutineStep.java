@@ -1,7 +1,6 @@
 package dev.mainstay.sql.routine;
 
-/// A step of translated code. It keeps what it learns about the SQL in it, and so belongs to one
-/// session.
+/// A compiled PL/pgSQL statement. It caches the analysis of its SQL, and so belongs to one session.
 abstract class RoutineStep {
 
     final int line;
@@ -10,7 +9,7 @@ abstract class RoutineStep {
         this.line = line;
     }
 
-    /// What PostgreSQL calls it in errors, as in `line 3 at RAISE`.
+    /// Returns PostgreSQL's name for the statement in errors, as in `line 3 at RAISE`.
     abstract String title();
 
     abstract ControlFlow run(Frame frame);

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What rows are made of.
+/// Looks up the fields of row types.
 final class RowTypes {
 
     private RowTypes() {}
@@ -23,7 +23,7 @@ final class RowTypes {
         return type == null ? Types.get(oid) : type;
     }
 
-    /// The fields of a composite type, or null if it is none.
+    /// Returns the fields of a composite type or of a domain over one, or null for any other type.
     static @Nullable NamedTypes of(CatalogView catalog, int oid) {
         var type = catalog.type(oid);
         while (type != null && type.kind() == TypeKind.DOMAIN) {
@@ -53,7 +53,7 @@ final class RowTypes {
                 columns.stream().map(RowColumn::typmod).toList());
     }
 
-    /// How many fields there are without those of dropped columns.
+    /// Returns the number of fields, without dropped columns.
     static int count(List<PgType> types) {
         int count = 0;
         for (var type : types) {
@@ -62,13 +62,13 @@ final class RowTypes {
         return count;
     }
 
-    /// The type below all domains.
+    /// Returns the base type, through nested domains.
     static int base(CatalogView catalog, int oid) {
         var type = catalog.type(oid);
         return type != null && type.kind() == TypeKind.DOMAIN ? base(catalog, type.base()) : oid;
     }
 
-    /// The type modifier that a field of this row is declared with, or -1.
+    /// Returns the declared typmod of a field of the row, or -1.
     static int typmod(CatalogView catalog, PgRecord row, int place) {
         var type = catalog.type(row.typeOid());
         var relation =
@@ -78,7 +78,7 @@ final class RowTypes {
         return relation != null ? relation.column(place + 1).typmod() : knownTypmod(row, place);
     }
 
-    /// The type modifier that the value of a field is known to have, or -1.
+    /// Returns the typmod that the field's value is known to obey, or -1.
     static int knownTypmod(PgRecord row, int place) {
         return row.types() instanceof NamedTypes types ? types.typmod(place) : -1;
     }

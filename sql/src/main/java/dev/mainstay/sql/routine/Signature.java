@@ -17,12 +17,13 @@ import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// What one call of a function takes and gives: polymorphic types are known here.
+/// A routine with the concrete types of one call, in which polymorphic types are resolved.
 ///
-/// @param types of all parameters, in their order; of a trigger's function the type of the rows
-/// @param result of one row
-/// @param columns that a query asks of `record`, or null
-/// @param tables under which names a trigger's function sees the changed rows
+/// @param types the types of all parameters; for a trigger function, the table's row type and its
+///   array type
+/// @param result the result type; for a set, the type of one element
+/// @param columns the column definition list for a `record` result, or null
+/// @param tables the names of a trigger's transition tables
 record Signature(
         Routine routine,
         List<Integer> types,
@@ -30,7 +31,7 @@ record Signature(
         @Nullable NamedTypes columns,
         List<String> tables) {
 
-    /// Its types are those of a row, and of an array of them.
+    /// Returns the signature of a trigger's function.
     static Signature ofTrigger(Routine routine, Relation table, Trigger trigger) {
         var tables = new ArrayList<String>();
         for (var name : Arrays.asList(trigger.oldTable(), trigger.newTable())) {
@@ -87,7 +88,7 @@ record Signature(
         };
     }
 
-    /// The parameters that make up the result, by their places; empty if there are none.
+    /// Returns the indexes of the output parameters.
     List<Integer> outputs() {
         var outputs = new ArrayList<Integer>();
         for (int i = 0; i < routine.parameters().size(); i++) {
@@ -121,7 +122,7 @@ record Signature(
         return NamedTypes.of(names, fields);
     }
 
-    /// As errors name it: `add(integer,integer)`.
+    /// Returns the name in error messages: `add(integer,integer)`.
     String name(CatalogView catalog) {
         var names = new ObjectNameText(catalog, false);
         var name = names.procedure(routine.namespace(), routine.name());

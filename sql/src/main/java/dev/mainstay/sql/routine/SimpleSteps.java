@@ -4,7 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
-/// Steps that need little: NULL, ASSERT, COMMIT and ROLLBACK.
+/// The statements NULL, ASSERT, COMMIT and ROLLBACK.
 final class SimpleSteps {
 
     private SimpleSteps() {}

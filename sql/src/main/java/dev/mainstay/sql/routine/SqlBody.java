@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A function in SQL: its statements one after the other; the last one gives the result.
+/// The body of a SQL function. Its statements run in order, and the last one returns the result.
 ///
-/// @param formula what it computes, if it is nothing but an expression
+/// @param formula the body as a single expression, if it is one; else null
 record SqlBody(
         CompiledRoutine code,
         List<EmbeddedSql> statements,
@@ -74,7 +74,7 @@ record SqlBody(
                 : null;
     }
 
-    /// @param types of the parameters that take something
+    /// Returns the scope of the input parameters, which have these types.
     static VariableScope names(Routine routine, List<Integer> types, VariableAllocator scopes) {
         var names = new VariableScope(null, routine.name());
         int next = 0;
@@ -97,7 +97,7 @@ record SqlBody(
         }
     }
 
-    /// False if it must run as a query.
+    /// Evaluates the body as an expression. Returns false if it must run as a query.
     private boolean compute(
             RoutineHost host,
             RoutineCallSite site,

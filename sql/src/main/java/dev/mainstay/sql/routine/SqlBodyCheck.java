@@ -15,7 +15,8 @@ import dev.mainstay.sql.type.TypeNames;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the statements of a new function in SQL make sense, and give what it says.
+/// Validates a new SQL function: analyzes its statements, and checks the last one against the
+/// result type. PostgreSQL: `check_sql_fn_retval`.
 final class SqlBodyCheck {
 
     private final Signature signature;
@@ -101,7 +102,7 @@ final class SqlBodyCheck {
         }
     }
 
-    /// Whether a single column is the function's row itself, and not its first field.
+    /// Returns true if a single column is the whole result row, and not its first field.
     private boolean isWholeRow(Expr column) {
         int wanted = RowTypes.base(catalog, signature.result());
         return wanted != Oids.RECORD

@@ -7,14 +7,14 @@ import dev.mainstay.sql.routine.RoutineHost.Answer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// SQL as a step, PERFORM and EXECUTE.
+/// A SQL statement in PL/pgSQL, including PERFORM and EXECUTE.
 final class SqlStep extends RoutineStep {
 
     private final String title;
     private final RoutineQuery query;
     private final @Nullable IntoTargets into;
 
-    /// Whether rows that nobody asked for are left out, and not an error.
+    /// Whether result rows without INTO are discarded, and not an error.
     private final boolean isLenient;
 
     private final VariableSlot found;

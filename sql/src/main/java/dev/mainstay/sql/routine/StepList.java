@@ -2,7 +2,7 @@ package dev.mainstay.sql.routine;
 
 import java.util.List;
 
-/// Steps one after the other.
+/// A sequence of statements.
 final class StepList extends RoutineStep {
 
     private final RoutineStep[] steps;

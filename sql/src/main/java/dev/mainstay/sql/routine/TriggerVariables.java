@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What the function of a trigger knows: NEW, OLD and all that begins with TG.
+/// The special variables of a trigger function: NEW, OLD, `TG_…` and the transition tables.
 final class TriggerVariables {
 
     private static final Map<String, Integer> TYPES = types();
@@ -41,7 +41,7 @@ final class TriggerVariables {
         return types;
     }
 
-    /// While nobody knows the table, its rows are of type `record`.
+    /// Declares the variables. NEW and OLD have the type `record` while the table is unknown.
     static List<VariableSlot> add(
             VariableAllocator scopes, VariableScope names, Signature signature) {
         int row = signature.types().isEmpty() ? Oids.RECORD : signature.types().getFirst();
@@ -56,7 +56,7 @@ final class TriggerVariables {
         return slots;
     }
 
-    /// In the order of [#add].
+    /// Returns the values of the variables, in the order of [#add].
     static @Nullable Object[] values(
             CatalogView catalog,
             Relation table,

@@ -11,7 +11,7 @@ import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Gives variables and formulas of one piece of code their numbers, and finds the variables' types.
+/// Numbers the variables and expressions of one routine, and resolves the variables' types.
 final class VariableAllocator {
 
     private final CatalogView catalog;
@@ -54,7 +54,7 @@ final class VariableAllocator {
         return new RoutineExpression(text, names, formulas++, type, -1);
     }
 
-    /// A formula whose value fits a target, if that is a variable of one value.
+    /// Builds an assignment. For a scalar variable, the expression itself coerces the value.
     Assignment assignment(AssignmentTarget target, String text, VariableScope names) {
         var slot = target.slot();
         boolean isFitted =
@@ -78,7 +78,7 @@ final class VariableAllocator {
         return new TypeResolver.Resolved(type == null ? 0 : type.array(), found.typmod());
     }
 
-    /// `variable%TYPE` or `table.column%TYPE`.
+    /// Resolves `variable%TYPE` or `table.column%TYPE`.
     private TypeResolver.Resolved type(List<String> of, VariableScope names) {
         var variable = names.find(of);
         if (variable != null && variable.length() == of.size()) {
@@ -123,7 +123,7 @@ final class VariableAllocator {
         return null;
     }
 
-    /// Whether a domain says something about NULL.
+    /// Returns true for a domain, whose constraints must be checked even for an initial NULL.
     boolean isDomain(int type) {
         var known = type == Oids.RECORD ? null : catalog.type(type);
         return known != null && known.kind() == TypeKind.DOMAIN;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The variables that a piece of code can name: those of its block, and of the blocks around it.
+/// The variables and labels in scope: those of one block or loop, and of the enclosing ones.
 final class VariableScope {
 
     private final @Nullable VariableScope outer;
@@ -16,7 +16,7 @@ final class VariableScope {
     private final Map<String, VariableSlot> slots = new HashMap<>();
     private Conflict conflict = Conflict.ERROR;
 
-    /// @param label under which its variables can be named too
+    /// @param label the block's label, which can qualify its variables
     VariableScope(@Nullable VariableScope outer, @Nullable String label) {
         this(outer, label, false);
     }
@@ -27,7 +27,7 @@ final class VariableScope {
         this.isLoop = isLoop;
     }
 
-    /// Those of a loop's steps.
+    /// Returns the scope of a loop's body.
     static VariableScope ofLoop(VariableScope outer, @Nullable String label) {
         return new VariableScope(outer, label, true);
     }
@@ -36,7 +36,7 @@ final class VariableScope {
         return isLoop || (outer != null && outer.isInLoop());
     }
 
-    /// These names as they are now, without those that come later.
+    /// Returns a copy that does not see later declarations of this block.
     VariableScope copy() {
         var copy = new VariableScope(outer, label, isLoop);
         copy.slots.putAll(slots);
@@ -44,7 +44,7 @@ final class VariableScope {
         return copy;
     }
 
-    /// Of the whole code.
+    /// Sets `#variable_conflict`. Call it on the outermost scope.
     void setConflict(Conflict conflict) {
         this.conflict = conflict;
     }
@@ -71,7 +71,7 @@ final class VariableScope {
         return null;
     }
 
-    /// The variable that the first names mean, and how many they are.
+    /// The variable that a dotted name refers to, and how many parts of the name identify it.
     record Found(VariableSlot slot, int length) {
 
         Variable variable() {
@@ -95,7 +95,7 @@ final class VariableScope {
         return null;
     }
 
-    /// Whether a label is that of a loop.
+    /// Returns true if the label belongs to a loop.
     boolean isLoop(String wanted) {
         VariableScope at = this;
         while (at != null && !wanted.equals(at.label)) {

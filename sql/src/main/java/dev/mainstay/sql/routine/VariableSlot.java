@@ -2,9 +2,9 @@ package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.type.Oids;
 
-/// A variable: its place among the values of a [Frame], and what it may hold.
+/// A variable: its position among the values of a [Frame], and its type.
 ///
-/// @param number as of `$1`
+/// @param number counted from 1, as in `$1`
 record VariableSlot(
         int number, String name, int type, int typmod, boolean isConstant, boolean isNotNull) {
 
@@ -12,7 +12,7 @@ record VariableSlot(
         this(number, name, type, -1, false, false);
     }
 
-    /// Whether it takes rows of any kind.
+    /// Returns true for the type `record`, which accepts any row.
     boolean isRecord() {
         return type == Oids.RECORD;
     }

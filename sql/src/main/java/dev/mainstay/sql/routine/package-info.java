@@ -1,5 +1,25 @@
-/// The code of functions and DO: PL/pgSQL, translated once and then run step by step, and the
-/// statements of functions in SQL. What it needs of the session comes through [RoutineHost].
+/// Runs user-defined routines and DO blocks. PL/pgSQL is compiled once for a session and then
+/// interpreted statement by statement. A SQL function runs its statements in order. Everything that
+/// they need from the session comes through [RoutineHost].
+///
+/// Start at [RoutineExecutor], then read [PlpgsqlTranslator] and [Frame].
+///
+/// **Calls:** [RoutineExecutor], [RoutineHost], [RoutineCallSite], [Signature], [RoutineResults],
+/// [TriggerVariables], [PlpgsqlBody], [SqlBody], [SqlBodyCheck].
+///
+/// **Compiling:** [PlpgsqlTranslator], [LoopTranslator], [CursorTranslator], [CompiledRoutine],
+/// [CompileErrors].
+///
+/// **Statements:** [RoutineStep], [ControlFlow], [StepList], [BlockExecution], [AssignStep],
+/// [BranchStep], [Loop], [IntegerLoop], [QueryLoop], [ArrayLoop], [SqlStep], [CallStep],
+/// [CursorSteps], [ReturnStep], [RaiseStep], [DiagnosticsStep], [SimpleSteps].
+///
+/// **Variables:** [Frame], [VariableSlot], [VariableScope], [VariableAllocator], [RecordShapes],
+/// [RowTypes], [Assignment], [AssignmentTarget], [IntoTargets].
+///
+/// **Embedded SQL:** [RoutineExpression], [RoutineQuery], [EmbeddedSql], [RoutineCursors].
+///
+/// **Errors:** [CallStack], [ErrorContext], [ErrorConditions].
 @NullMarked
 package dev.mainstay.sql.routine;
 
