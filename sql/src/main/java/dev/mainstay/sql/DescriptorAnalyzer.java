@@ -55,7 +55,7 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
     @Override
     public Expr assigned(Expr value, Relation.Column column) {
         return new Analyzer(new AnalyzerContext(env.catalog(), Formats.DEFAULT))
-                .assigned(value, column);
+                .coerceToColumn(value, column);
     }
 
     @Override

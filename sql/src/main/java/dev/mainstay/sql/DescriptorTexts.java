@@ -51,7 +51,7 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
     }
 
     private Expr read(String sql, @Nullable Relation relation) {
-        return analyzer().reread(sql, relation, DdlExpressionKind.CHECK, 0, -1);
+        return analyzer().readForDeparse(sql, relation, DdlExpressionKind.CHECK, 0, -1);
     }
 
     private Deparser deparser(boolean isPretty) {
@@ -114,7 +114,8 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
     public String check(UserType domain, UserType.Check check, boolean isPretty) {
         var condition =
                 analyzer()
-                        .rereadDomainCheck(check.expression(), domain.base(), domain.baseTypmod());
+                        .readDomainCheckForDeparse(
+                                check.expression(), domain.base(), domain.baseTypmod());
         return deparser(isPretty).expression(condition, null);
     }
 
@@ -149,8 +150,8 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
     @Override
     public String triggerCondition(String sql, Relation table, boolean isPretty) {
         var condition = analyzer().readTriggerCondition(sql, table);
-        var layout = isPretty ? DeparseStyle.PRETTY : DeparseStyle.PLAIN;
-        return Deparser.forUsers(env.catalog(), env.formats(), layout)
+        var style = isPretty ? DeparseStyle.PRETTY : DeparseStyle.PLAIN;
+        return Deparser.forUsers(env.catalog(), env.formats(), style)
                 .triggerCondition(condition, table);
     }
 

@@ -60,7 +60,7 @@ final class AggregateAnalyzer {
                         0,
                         call.location());
         int level = AggregateLevels.of(bare);
-        place(scope, level, "aggregate functions", call.location());
+        checkAllowed(scope, level, "aggregate functions", call.location());
         return level == 0 ? bare : raise(bare, level);
     }
 
@@ -78,8 +78,8 @@ final class AggregateAnalyzer {
             // A key that equals an argument is sorted as the argument's type, with its implicit
             // casts.
             if (!isArgument
-                    && LocationStripper.areEqual(
-                            LocationStripper.withoutCasts(argument), written)) {
+                    && ExpressionEquality.areEqual(
+                            ExpressionEquality.withoutImplicitCasts(argument), written)) {
                 key = argument;
                 isArgument = true;
             }
@@ -87,9 +87,9 @@ final class AggregateAnalyzer {
         if (key.type() == Oids.UNKNOWN) {
             key = TargetListAnalyzer.asText(scope, key);
         }
-        var sorting = SortItemAnalyzer.of(scope.analysis, item, key);
+        var sorting = SortItemOrder.of(scope.analysis, item, key);
         for (var present : order) {
-            if (LocationStripper.areEqual(present.expression(), key)) {
+            if (ExpressionEquality.areEqual(present.expression(), key)) {
                 return isArgument;
             }
         }
@@ -127,7 +127,7 @@ final class AggregateAnalyzer {
 
     /// Checks that the query `level` levels out allows aggregates in its current clause, and marks
     /// that query as aggregated.
-    private static void place(QueryScope scope, int level, String what, int location) {
+    private static void checkAllowed(QueryScope scope, int level, String what, int location) {
         QueryScope owner = scope;
         for (int i = 0; i < level && owner.parent != null; i++) {
             owner = owner.parent;
@@ -136,7 +136,7 @@ final class AggregateAnalyzer {
             var place =
                     owner.kind == ExpressionKind.FROM_SUBSELECT
                             ? "FROM clause of their own query level"
-                            : owner.kind.place;
+                            : owner.kind.errorName;
             throw new SqlException(SqlState.GROUPING_ERROR, what + " are not allowed in " + place)
                     .at(location);
         }
@@ -168,7 +168,7 @@ final class AggregateAnalyzer {
         }
         var arguments = ExpressionAnalyzer.analyze(scope, grouping.args());
         int level = AggregateLevels.of(new Expr.Grouping(arguments, 0, location));
-        place(scope, level, "grouping operations", location);
+        checkAllowed(scope, level, "grouping operations", location);
         return new Expr.Grouping(arguments, level, location);
     }
 }

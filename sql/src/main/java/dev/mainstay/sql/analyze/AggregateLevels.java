@@ -14,7 +14,7 @@ final class AggregateLevels {
 
     private int lowestColumn = NONE;
     private int lowestAggregate = NONE;
-    private int aggregatePlace;
+    private int aggregateLocation;
 
     private AggregateLevels() {}
 
@@ -35,7 +35,7 @@ final class AggregateLevels {
         if (level == levels.lowestAggregate) {
             throw new SqlException(
                             SqlState.GROUPING_ERROR, "aggregate function calls cannot be nested")
-                    .at(levels.aggregatePlace);
+                    .at(levels.aggregateLocation);
         }
         if (call instanceof Expr.AggregateCall aggregate) {
             levels.checkDirect(aggregate, level);
@@ -57,7 +57,7 @@ final class AggregateLevels {
         if (lowestAggregate <= level) {
             throw new SqlException(
                             SqlState.GROUPING_ERROR, "aggregate function calls cannot be nested")
-                    .at(aggregatePlace);
+                    .at(aggregateLocation);
         }
     }
 
@@ -94,7 +94,7 @@ final class AggregateLevels {
     private void note(int level, int location) {
         if (level < lowestAggregate) {
             lowestAggregate = level;
-            aggregatePlace = location;
+            aggregateLocation = location;
         }
     }
 

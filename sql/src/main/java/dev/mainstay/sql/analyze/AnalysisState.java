@@ -18,10 +18,10 @@ final class AnalysisState {
     final List<Integer> searchPath;
     final ParameterTypes parameters;
     final TypeCatalog types;
-    final LiteralAnalyzer constants;
+    final LiteralAnalyzer literals;
     final Coercions coercions;
     final CommonType commonType;
-    final OperatorLookup operations;
+    final OperatorLookup operators;
     final FunctionLookup functions;
 
     /// The range table item behind each whole-row reference of type `record`, for casts to a
@@ -59,10 +59,10 @@ final class AnalysisState {
         this.searchPath = searchPath;
         this.parameters = parameters;
         this.types = new TypeCatalog(catalog);
-        this.constants = new LiteralAnalyzer(this);
+        this.literals = new LiteralAnalyzer(this);
         this.coercions = new Coercions(this);
         this.commonType = new CommonType(this);
-        this.operations = new OperatorLookup(this);
+        this.operators = new OperatorLookup(this);
         this.functions = new FunctionLookup(this);
     }
 
@@ -91,7 +91,7 @@ final class AnalysisState {
     }
 
     /// Reports to the context that the statement names an object in this schema.
-    void use(@Nullable String schema) {
+    void reportSchema(@Nullable String schema) {
         var namespace = schema == null ? null : catalog.namespace(schema);
         if (namespace != null) {
             context.schemas().accept(namespace.oid());

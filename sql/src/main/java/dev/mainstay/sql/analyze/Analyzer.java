@@ -42,7 +42,7 @@ public final class Analyzer {
     public Query analyze(PreparableStmt statement) {
         return guarded(() -> {
             var query = StatementAnalyzer.analyze(new QueryScope(analysis, null), statement);
-            parameterTypes = analysis.parameters.settled();
+            parameterTypes = analysis.parameters.finish();
             return query;
         });
     }
@@ -83,7 +83,7 @@ public final class Analyzer {
     ///
     /// @param type the type to coerce the value to, by an assignment cast or else through text; or
     ///   0
-    public @Nullable Expr analyzeCode(Expression expression, int type, int typmod) {
+    public @Nullable Expr analyzeInRoutine(Expression expression, int type, int typmod) {
         return guarded(() ->
                         Optional.ofNullable(
                                 RoutineExpressionAnalyzer.analyze(
@@ -92,8 +92,8 @@ public final class Analyzer {
     }
 
     /// Returns why a view with this query is not automatically updatable, or null if it is.
-    public static @Nullable String obstacleToWriting(Query view) {
-        var obstacle = UpdatableViews.obstacle(view);
+    public static @Nullable String whyNotUpdatable(Query view) {
+        var obstacle = UpdatableViews.whyNotUpdatable(view);
         boolean hasColumn =
                 view.targets.stream().anyMatch(target -> target.expression() instanceof Expr.Var);
         return obstacle != null || hasColumn ? obstacle : "Views that have no updatable columns";
@@ -156,7 +156,7 @@ public final class Analyzer {
     }
 
     /// Does the same as [#readExpression], but keeps how casts were written, for deparsing.
-    public Expr reread(
+    public Expr readForDeparse(
             String sql,
             @Nullable Relation relation,
             DdlExpressionKind place,
@@ -173,12 +173,12 @@ public final class Analyzer {
     }
 
     /// Does the same as [#readDomainCheck], but keeps how casts were written, for deparsing.
-    public Expr rereadDomainCheck(String sql, int type, int typmod) {
+    public Expr readDomainCheckForDeparse(String sql, int type, int typmod) {
         return guarded(() -> StoredExpressionAnalyzer.domainCheck(analysis, sql, type, typmod));
     }
 
     /// Coerces a value to a column's type, as an assignment does.
-    public Expr assigned(Expr value, Relation.Column column) {
+    public Expr coerceToColumn(Expr value, Relation.Column column) {
         var converted =
                 analysis.coercions.toTarget(
                         value, column.type(), column.typmod(), CoercionMode.assignment(0));

@@ -23,7 +23,7 @@ final class ArrayAndFieldAnalyzer {
     static Expr cast(QueryScope scope, Expression.TypeCast cast) {
         var analysis = scope.analysis;
         var target = TypeResolver.resolve(cast.typeName(), analysis.catalog, analysis.searchPath);
-        analysis.use(QualifiedName.of(cast.typeName().names()).schema());
+        analysis.reportSchema(QualifiedName.of(cast.typeName().names()).schema());
         var types = analysis.types;
         int element = types.baseElement(target.type());
         // A cast of ARRAY[…] passes the target type down to the elements.
@@ -37,12 +37,12 @@ final class ArrayAndFieldAnalyzer {
                                 types.baseTypmod(target.type(), target.typmod()))
                         : ExpressionAnalyzer.analyze(scope, cast.arg());
         int location = cast.location() >= 0 ? cast.location() : cast.typeName().location();
-        var manner = CoercionMode.explicit(location + 1);
-        var result = analysis.coercions.toTarget(argument, target.type(), target.typmod(), manner);
+        var mode = CoercionMode.explicit(location + 1);
+        var result = analysis.coercions.toTarget(argument, target.type(), target.typmod(), mode);
         if (result == null) {
             throw analysis.coercions
                     .cannotCast(argument.type(), target.type())
-                    .at(manner.place(argument));
+                    .at(mode.errorPosition(argument));
         }
         return result;
     }
@@ -204,9 +204,9 @@ final class ArrayAndFieldAnalyzer {
             throw new AssertionError(index);
         }
         var coercions = scope.analysis.coercions;
-        var manner = CoercionMode.explicit(ExprLocations.of(name));
+        var mode = CoercionMode.explicit(ExprLocations.of(name));
         var next =
-                scope.analysis.operations.call(
+                scope.analysis.operators.call(
                         List.of("+"), place, new Expr.Const(Oids.INT4, -1, 1, 0), 0);
         var letter =
                 new Expr.FunctionCall(
@@ -215,11 +215,11 @@ final class ArrayAndFieldAnalyzer {
                         -1,
                         Expr.Form.CALL,
                         List.of(
-                                coercions.toType(name, Oids.TEXT, -1, manner),
+                                coercions.toType(name, Oids.TEXT, -1, mode),
                                 next,
                                 new Expr.Const(Oids.INT4, -1, 1, 0)),
                         ExprLocations.of(name));
-        return coercions.toType(letter, Oids.INTERNAL_CHAR, -1, manner);
+        return coercions.toType(letter, Oids.INTERNAL_CHAR, -1, mode);
     }
 
     static int containerType(TypeCatalog types, int type) {

@@ -16,7 +16,7 @@ final class AssignmentAnalyzer {
     ///
     /// @param steps the subscripts and fields after the column's name
     /// @param location counted from 1
-    record Place(int attribute, String name, List<Indirection> steps, int location) {}
+    record ColumnTarget(int attribute, String name, List<Indirection> steps, int location) {}
 
     private AssignmentAnalyzer() {}
 
@@ -24,7 +24,11 @@ final class AssignmentAnalyzer {
     ///
     /// @param present the column's old value, which an assignment to a part needs
     static Expr assign(
-            QueryScope scope, TargetTables.Written table, Place place, Expr value, Expr present) {
+            QueryScope scope,
+            TargetTables.WriteTarget table,
+            ColumnTarget place,
+            Expr value,
+            Expr present) {
         var column = table.column(place.attribute());
         if (value instanceof Expr.Default(_, _, int location)) {
             if (!place.steps().isEmpty()) {

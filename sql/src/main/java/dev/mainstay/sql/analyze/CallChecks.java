@@ -70,7 +70,7 @@ final class CallChecks {
 
     private static void aggregate(
             FunctionCallAnalyzer.Resolved call, FuncCall written, String name) {
-        boolean isOrderedSet = OrderedSetAnalyzer.isOne(call.procedure());
+        boolean isOrderedSet = OrderedSetAnalyzer.isOrderedSet(call.procedure());
         if (isOrderedSet) {
             if (!written.aggWithinGroup()) {
                 throw wrong("WITHIN GROUP is required for ordered-set aggregate " + name, written);

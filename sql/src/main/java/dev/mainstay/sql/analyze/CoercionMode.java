@@ -19,12 +19,12 @@ record CoercionMode(Context context, Form form, int location) {
     }
 
     /// Returns the mode for an inner step of this cast, which is deparsed as implicit.
-    CoercionMode hidden() {
+    CoercionMode asImplicit() {
         return new CoercionMode(context, Form.IMPLICIT_CAST, location);
     }
 
     /// Returns the position for an error about converting `expression`.
-    int place(Expr expression) {
+    int errorPosition(Expr expression) {
         return location > 0 ? location : ExprLocations.of(expression);
     }
 }

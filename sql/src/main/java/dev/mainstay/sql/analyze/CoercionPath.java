@@ -8,9 +8,9 @@ import dev.mainstay.sql.type.Oids;
 /// How a value of one type is converted to another type. PostgreSQL: `find_coercion_pathway`.
 ///
 /// @param function the oid of the cast function for FUNCTION, else 0
-record CoercionPath(Way way, int function) {
+record CoercionPath(Method method, int function) {
 
-    enum Way {
+    enum Method {
         NONE,
         /// The value stays as it is.
         RELABEL,
@@ -30,15 +30,15 @@ record CoercionPath(Way way, int function) {
         EXPLICIT
     }
 
-    private static final CoercionPath NONE = new CoercionPath(Way.NONE, 0);
-    private static final CoercionPath RELABEL = new CoercionPath(Way.RELABEL, 0);
-    private static final CoercionPath VIA_TEXT = new CoercionPath(Way.VIA_TEXT, 0);
+    private static final CoercionPath NONE = new CoercionPath(Method.NONE, 0);
+    private static final CoercionPath RELABEL = new CoercionPath(Method.RELABEL, 0);
+    private static final CoercionPath VIA_TEXT = new CoercionPath(Method.VIA_TEXT, 0);
     private static final int INT4_OF_INT2 = 313;
-    private static final CoercionPath VIA_OID = new CoercionPath(Way.VIA_OID, 0);
-    private static final CoercionPath ARRAY = new CoercionPath(Way.ARRAY, 0);
+    private static final CoercionPath VIA_OID = new CoercionPath(Method.VIA_OID, 0);
+    private static final CoercionPath ARRAY = new CoercionPath(Method.ARRAY, 0);
 
     boolean exists() {
-        return way != Way.NONE;
+        return method != Method.NONE;
     }
 
     /// Returns the path from `source` to `target`. A domain counts as its base type.
@@ -59,7 +59,7 @@ record CoercionPath(Way way, int function) {
                                                 && cast.function() == INT4_OF_INT2
                                                 && to != Oids.INT4
                                         ? VIA_OID
-                                        : new CoercionPath(Way.FUNCTION, cast.function());
+                                        : new CoercionPath(Method.FUNCTION, cast.function());
                         case INOUT -> VIA_TEXT;
                         case BINARY -> from == Oids.INT4 || to == Oids.INT4 ? VIA_OID : RELABEL;
                     };
@@ -95,6 +95,6 @@ record CoercionPath(Way way, int function) {
         if (cast == null || cast.function() == 0) {
             return NONE;
         }
-        return element == 0 ? new CoercionPath(Way.FUNCTION, cast.function()) : ARRAY;
+        return element == 0 ? new CoercionPath(Method.FUNCTION, cast.function()) : ARRAY;
     }
 }

@@ -55,17 +55,17 @@ final class Coercions {
     }
 
     /// Coerces the expression to `target` and `typmod`. Returns null if no cast is allowed.
-    @Nullable Expr toTarget(Expr expression, int target, int typmod, CoercionMode manner) {
+    @Nullable Expr toTarget(Expr expression, int target, int typmod, CoercionMode mode) {
         int source = expression.type();
-        if (!canCoerce(source, target, manner.context())) {
+        if (!canCoerce(source, target, mode.context())) {
             return null;
         }
-        var result = toType(expression, target, typmod, manner);
-        return toTypmod(result, target, typmod, manner);
+        var result = toType(expression, target, typmod, mode);
+        return toTypmod(result, target, typmod, mode);
     }
 
     /// Applies a coercion that [#canCoerce] has allowed. [#toTypmod] must still apply the length.
-    Expr toType(Expr expression, int target, int typmod, CoercionMode manner) {
+    Expr toType(Expr expression, int target, int typmod, CoercionMode mode) {
         int source = expression.type();
         if (source == target) {
             return expression;
@@ -90,57 +90,57 @@ final class Coercions {
                     return base == source
                             ? expression
                             : new Expr.Relabel(
-                                    expression, base, -1, Form.IMPLICIT_CAST, manner.location());
+                                    expression, base, -1, Form.IMPLICIT_CAST, mode.location());
                 }
             }
             default -> {}
         }
         if (source == Oids.UNKNOWN) {
             if (expression instanceof Expr.Const constant) {
-                return literal(constant, target, typmod, manner);
+                return literal(constant, target, typmod, mode);
             }
             if (expression instanceof Expr.Param param) {
-                return analysis.parameters.coerce(param, target, manner.location());
+                return analysis.parameters.coerce(param, target, mode.location());
             }
         }
-        return convert(expression, target, typmod, manner);
+        return convert(expression, target, typmod, mode);
     }
 
     /// Parses a string literal as a value of the target type.
-    private Expr literal(Expr.Const constant, int target, int typmod, CoercionMode manner) {
+    private Expr literal(Expr.Const constant, int target, int typmod, CoercionMode mode) {
         int base = types.base(target);
         int baseTypmod = types.baseTypmod(target, typmod);
         // Only the input of an interval depends on the typmod; other types are coerced afterwards.
         int inputTypmod = base == Oids.INTERVAL ? baseTypmod : -1;
         Object value = constant.value();
         if (value != null) {
-            value = analysis.constants.read(base, (String) value, inputTypmod, constant.location());
+            value = analysis.literals.read(base, (String) value, inputTypmod, constant.location());
         }
         var result = new Expr.Const(base, inputTypmod, value, constant.location());
-        return base == target ? result : toDomain(result, base, baseTypmod, target, manner);
+        return base == target ? result : toDomain(result, base, baseTypmod, target, mode);
     }
 
-    private Expr convert(Expr expression, int target, int typmod, CoercionMode manner) {
+    private Expr convert(Expr expression, int target, int typmod, CoercionMode mode) {
         int source = expression.type();
-        var path = CoercionPath.find(types, target, source, manner.context());
-        if (path.way() == CoercionPath.Way.RELABEL) {
+        var path = CoercionPath.find(types, target, source, mode.context());
+        if (path.method() == CoercionPath.Method.RELABEL) {
             return types.base(target) == target
-                    ? new Expr.Relabel(expression, target, -1, manner.form(), manner.location())
-                    : toDomain(expression, 0, -1, target, manner);
+                    ? new Expr.Relabel(expression, target, -1, mode.form(), mode.location())
+                    : toDomain(expression, 0, -1, target, mode);
         }
         if (path.exists()) {
             int base = types.base(target);
             int baseTypmod = types.baseTypmod(target, typmod);
-            var result = apply(path, expression, base, baseTypmod, manner);
-            return base == target ? result : toDomain(result, base, baseTypmod, target, manner);
+            var result = apply(path, expression, base, baseTypmod, mode);
+            return base == target ? result : toDomain(result, base, baseTypmod, target, mode);
         }
         if (source == Oids.RECORD && types.isComposite(target)) {
-            return RowCoercion.toComposite(analysis, expression, target, manner);
+            return RowCoercion.toComposite(analysis, expression, target, mode);
         }
         if (areRows(source, target)) {
             return expression;
         }
-        throw cannotCast(source, target).at(manner.place(expression));
+        throw cannotCast(source, target).at(mode.errorPosition(expression));
     }
 
     SqlException cannotCast(int source, int target) {
@@ -152,45 +152,44 @@ final class Coercions {
     /// Adds the check of the domain `target`. Returns the expression unchanged if `target` is no
     /// domain.
     private Expr toDomain(
-            Expr expression, int knownBase, int knownTypmod, int target, CoercionMode manner) {
+            Expr expression, int knownBase, int knownTypmod, int target, CoercionMode mode) {
         int base = knownBase == 0 ? types.base(target) : knownBase;
         if (base == target) {
             return expression;
         }
         int typmod = knownBase == 0 ? types.baseTypmod(target, -1) : knownTypmod;
-        var fitted = toTypmod(expression, base, typmod, manner.hidden());
-        return new Expr.CoerceToDomain(fitted, target, -1, manner.form(), manner.location());
+        var fitted = toTypmod(expression, base, typmod, mode.asImplicit());
+        return new Expr.CoerceToDomain(fitted, target, -1, mode.form(), mode.location());
     }
 
     /// Applies a length or precision to a value that already has the target type.
-    Expr toTypmod(Expr expression, int target, int typmod, CoercionMode manner) {
+    Expr toTypmod(Expr expression, int target, int typmod, CoercionMode mode) {
         if (typmod == expression.typmod()) {
             return expression;
         }
         var path = typmod < 0 ? null : CoercionPath.forTypmod(types, target);
         if (path != null && path.exists()) {
-            return apply(path, expression, target, typmod, manner);
+            return apply(path, expression, target, typmod, mode);
         }
         // No conversion is needed: only label the value with the typmod.
         return expression instanceof Expr.Const(int type, _, var value, int place) && type == target
                 ? new Expr.Const(type, typmod, value, place)
-                : new Expr.Relabel(expression, target, typmod, manner.form(), manner.location());
+                : new Expr.Relabel(expression, target, typmod, mode.form(), mode.location());
     }
 
     private Expr apply(
-            CoercionPath path, Expr expression, int target, int typmod, CoercionMode manner) {
-        return switch (path.way()) {
-            case FUNCTION -> callCast(path.function(), expression, target, typmod, manner);
-            case ARRAY -> eachElement(expression, target, typmod, manner);
+            CoercionPath path, Expr expression, int target, int typmod, CoercionMode mode) {
+        return switch (path.method()) {
+            case FUNCTION -> callCast(path.function(), expression, target, typmod, mode);
+            case ARRAY -> eachElement(expression, target, typmod, mode);
             case VIA_TEXT ->
-                    new Expr.CoerceViaText(
-                            expression, target, -1, manner.form(), manner.location());
-            case VIA_OID -> viaOid(expression, target, manner);
+                    new Expr.CoerceViaText(expression, target, -1, mode.form(), mode.location());
+            case VIA_OID -> viaOid(expression, target, mode);
             case NONE, RELABEL -> throw new AssertionError(path);
         };
     }
 
-    private static Expr viaOid(Expr expression, int target, CoercionMode manner) {
+    private static Expr viaOid(Expr expression, int target, CoercionMode mode) {
         if (expression instanceof Expr.Const constant
                 && constant.value() instanceof Integer value) {
             long oid = Integer.toUnsignedLong(value);
@@ -203,20 +202,20 @@ final class Coercions {
                 isFromInteger || expression.type() == Oids.OID
                         ? expression
                         : new Expr.Relabel(expression, Oids.OID, -1, Form.IMPLICIT_CAST, 0);
-        var converted = new Expr.CoerceViaText(plain, first, -1, manner.form(), manner.location());
+        var converted = new Expr.CoerceViaText(plain, first, -1, mode.form(), mode.location());
         return first == target
                 ? converted
-                : new Expr.Relabel(converted, target, -1, manner.form(), manner.location());
+                : new Expr.Relabel(converted, target, -1, mode.form(), mode.location());
     }
 
     /// Builds the call of a cast function. Its optional second and third arguments are the typmod
     /// and whether the cast is explicit.
     private Expr callCast(
-            int function, Expr expression, int target, int typmod, CoercionMode manner) {
+            int function, Expr expression, int target, int typmod, CoercionMode mode) {
         var procedure = BuiltInProcedures.get(function);
         int parameters = procedure.argumentTypes().size();
         var length = new Expr.Const(Oids.INT4, -1, typmod, 0);
-        var isExplicit = new Expr.Const(Oids.BOOL, -1, manner.context() == Context.EXPLICIT, 0);
+        var isExplicit = new Expr.Const(Oids.BOOL, -1, mode.context() == Context.EXPLICIT, 0);
         List<Expr> arguments =
                 switch (parameters) {
                     case 1 -> List.of(expression);
@@ -225,23 +224,18 @@ final class Coercions {
                 };
         int shown = parameters > 1 ? typmod : -1;
         return new Expr.FunctionCall(
-                function, target, shown, manner.form(), arguments, manner.location());
+                function, target, shown, mode.form(), arguments, mode.location());
     }
 
-    private Expr eachElement(Expr expression, int target, int typmod, CoercionMode manner) {
+    private Expr eachElement(Expr expression, int target, int typmod, CoercionMode mode) {
         int source = types.baseElement(expression.type());
         var element = new Expr.CaseValue(source, expression.typmod());
-        var converted = toTarget(element, types.element(target), typmod, manner);
+        var converted = toTarget(element, types.element(target), typmod, mode);
         if (converted == null) {
-            throw cannotCast(expression.type(), target).at(manner.location());
+            throw cannotCast(expression.type(), target).at(mode.location());
         }
         return new Expr.CoerceArray(
-                expression,
-                converted,
-                target,
-                converted.typmod(),
-                manner.form(),
-                manner.location());
+                expression, converted, target, converted.typmod(), mode.form(), mode.location());
     }
 
     /// Coerces a condition to boolean. `construct`, such as WHERE or AND, appears in errors.

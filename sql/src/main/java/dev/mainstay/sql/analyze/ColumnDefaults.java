@@ -21,7 +21,8 @@ final class ColumnDefaults {
 
     /// Completes the target list of an INSERT or an UPDATE. Generated columns get no target, nor do
     /// columns into which INSERT puts NULL by default.
-    static void complete(QueryScope scope, TargetTables.Written table, OverridingKind override) {
+    static void complete(
+            QueryScope scope, TargetTables.WriteTarget table, OverridingKind override) {
         var query = scope.query;
         var relation = table.relation();
         boolean isInsert = query.command == Query.Command.INSERT;
@@ -170,7 +171,7 @@ final class ColumnDefaults {
     /// Replaces DEFAULT in one column of VALUES by the default, or by NULL if the column is unused.
     private static void fillValues(
             QueryScope scope,
-            TargetTables.Written table,
+            TargetTables.WriteTarget table,
             Relation.Column column,
             Expr expression,
             boolean isUnused) {
@@ -196,7 +197,7 @@ final class ColumnDefaults {
 
     /// Returns the view's default for the column, or else the table's.
     private static @Nullable Expr of(
-            AnalysisState analysis, TargetTables.Written table, Relation.Column column) {
+            AnalysisState analysis, TargetTables.WriteTarget table, Relation.Column column) {
         var view = table.view();
         if (view != null) {
             for (int i = 0; i < view.columns().size(); i++) {

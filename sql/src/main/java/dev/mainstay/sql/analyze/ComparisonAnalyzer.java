@@ -26,7 +26,7 @@ final class ComparisonAnalyzer {
 
     static Expr analyze(QueryScope scope, AExpr operation) {
         int location = operation.location() + 1;
-        var operations = scope.analysis.operations;
+        var operations = scope.analysis.operators;
         return switch (operation.kind()) {
             case OP, LIKE, ILIKE, SIMILAR -> operator(scope, operation, location);
             case OP_ANY, OP_ALL ->
@@ -61,7 +61,7 @@ final class ComparisonAnalyzer {
             return SubLinkAnalyzer.compareRow(scope, left, operation.name(), link, location);
         }
         if (left == null) {
-            return scope.analysis.operations.call(
+            return scope.analysis.operators.call(
                     operation.name(), null, ExpressionAnalyzer.analyze(scope, right), location);
         }
         var first = ExpressionAnalyzer.analyze(scope, left);
@@ -69,7 +69,7 @@ final class ComparisonAnalyzer {
         return left instanceof Expression.RowExpr && right instanceof Expression.RowExpr
                 ? RowComparisonAnalyzer.compare(
                         scope, operation.name(), fields(first), fields(second), location)
-                : scope.analysis.operations.call(operation.name(), first, second, location);
+                : scope.analysis.operators.call(operation.name(), first, second, location);
     }
 
     static List<Expr> fields(Expr row) {
@@ -101,7 +101,7 @@ final class ComparisonAnalyzer {
     private static Expr distinct(
             QueryScope scope, List<String> name, Expr left, Expr right, int location) {
         var call =
-                scope.analysis.operations.call(
+                scope.analysis.operators.call(
                         OperatorForm.IS_DISTINCT_FROM, name, left, right, location);
         if (call.type() != Oids.BOOL) {
             throw mustYieldBoolean("IS DISTINCT FROM", location);
@@ -138,7 +138,7 @@ final class ComparisonAnalyzer {
         var name = operation.name().isEmpty() ? EQUAL : operation.name();
         var call =
                 (Expr.OperatorCall)
-                        scope.analysis.operations.call(
+                        scope.analysis.operators.call(
                                 OperatorForm.NULLIF, name, left, right, location);
         if (call.type() != Oids.BOOL) {
             throw mustYieldBoolean("NULLIF", location);
@@ -174,7 +174,7 @@ final class ComparisonAnalyzer {
             var array = array(scope, left, constants);
             if (array != null) {
                 comparisons.add(
-                        scope.analysis.operations.callOnArray(
+                        scope.analysis.operators.callOnArray(
                                 operation.name(), isNot, left, array, location));
                 constants.clear();
             }
@@ -189,7 +189,7 @@ final class ComparisonAnalyzer {
                     left instanceof Expr.Row a && value instanceof Expr.Row b
                             ? RowComparisonAnalyzer.compare(
                                     scope, operation.name(), a.fields(), b.fields(), location)
-                            : scope.analysis.operations.call(
+                            : scope.analysis.operators.call(
                                     operation.name(), left, value, location);
             comparisons.add(scope.analysis.coercions.toBoolean(comparison, "IN"));
         }

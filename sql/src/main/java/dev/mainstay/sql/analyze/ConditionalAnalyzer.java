@@ -30,7 +30,7 @@ final class ConditionalAnalyzer {
             if (operand != null) {
                 var value = new Expr.CaseValue(operand.type(), operand.typmod());
                 condition =
-                        analysis.operations.call(
+                        analysis.operators.call(
                                 List.of("="), value, condition, when.location() + 1);
             }
             conditions.add(analysis.coercions.toBoolean(condition, "CASE/WHEN"));
@@ -76,7 +76,7 @@ final class ConditionalAnalyzer {
     }
 
     private static void checkSets(Expr expression, String construct) {
-        int location = SetReturningCalls.place(expression);
+        int location = SetReturningCalls.firstLocation(expression);
         if (location >= 0) {
             throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED,

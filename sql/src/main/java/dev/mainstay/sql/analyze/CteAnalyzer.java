@@ -56,12 +56,12 @@ final class CteAnalyzer {
         item.isStarted = true;
         var written = item.written;
         int location = written.location() + 1;
-        item.traversal = SearchCycleAnalyzer.of(scope, written);
+        item.traversal = SearchCycleClauses.of(scope, written);
         var inner = scope.child();
         inner.recursion = scope.query.isRecursive ? item : null;
         // The WITH of a recursive query is computed once, so it must not hold the recursive
         // reference.
-        inner.recursionBar = scope.recursion == null ? null : "a subquery";
+        inner.recursionBarrier = scope.recursion == null ? null : "a subquery";
         var query = StatementAnalyzer.analyze(inner, written.ctequery());
         if (query.command != Query.Command.SELECT && scope.parent != null) {
             throw new SqlException(
@@ -208,7 +208,7 @@ final class CteAnalyzer {
         }
         String bar = null;
         for (QueryScope at = scope; at != null && bar == null && at != top; at = at.parent) {
-            bar = at.recursionBar;
+            bar = at.recursionBarrier;
         }
         if (bar == null && item.columns == null) {
             bar = "its non-recursive term";

@@ -20,7 +20,7 @@ final class CteItem {
     List<Integer> types = List.of();
     List<Integer> typmods = List.of();
     @Nullable Query query;
-    @Nullable SearchCycleAnalyzer traversal;
+    @Nullable SearchCycleClauses traversal;
 
     CteItem(CommonTableExpr written) {
         this.written = written;

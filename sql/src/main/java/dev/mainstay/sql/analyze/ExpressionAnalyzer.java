@@ -37,7 +37,7 @@ final class ExpressionAnalyzer {
         Interrupts.check();
         int location = expression.location() + 1;
         return switch (expression) {
-            case AConst(var value, _) -> scope.analysis.constants.of(value, location);
+            case AConst(var value, _) -> scope.analysis.literals.of(value, location);
             case Expression.ColumnRef reference -> ColumnReferences.analyze(scope, reference);
             case Expression.ParamRef(int number, _) ->
                     scope.analysis.parameters.reference(number, location);

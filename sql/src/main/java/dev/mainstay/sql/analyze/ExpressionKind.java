@@ -64,11 +64,11 @@ enum ExpressionKind {
     final String title;
 
     /// The clause as named in "… are not allowed in check constraints".
-    final String place;
+    final String errorName;
 
     /// The clause as named in "cannot use subquery in check constraint"; null if subqueries are
     /// allowed.
-    final @Nullable String subqueryFree;
+    final @Nullable String subqueryErrorName;
 
     private final Allowed allowed;
 
@@ -76,10 +76,11 @@ enum ExpressionKind {
         this(title, title, null, allowed);
     }
 
-    ExpressionKind(String title, String place, @Nullable String subqueryFree, Allowed allowed) {
+    ExpressionKind(
+            String title, String errorName, @Nullable String subqueryErrorName, Allowed allowed) {
         this.title = title;
-        this.place = place;
-        this.subqueryFree = subqueryFree;
+        this.errorName = errorName;
+        this.subqueryErrorName = subqueryErrorName;
         this.allowed = allowed;
     }
 

@@ -117,7 +117,7 @@ final class FromFunctionAnalyzer {
         ExprTree.each(
                 call,
                 argument -> {
-                    int location = SetReturningCalls.place(argument);
+                    int location = SetReturningCalls.firstLocation(argument);
                     if (location >= 0) {
                         throw new SqlException(
                                         SqlState.FEATURE_NOT_SUPPORTED,

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.analyze.CoercionPath.Context;
-import dev.mainstay.sql.analyze.CoercionPath.Way;
+import dev.mainstay.sql.analyze.CoercionPath.Method;
 import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
@@ -108,9 +108,9 @@ final class FunctionLookup {
             var path = CoercionPath.find(analysis.types, type.oid(), source, Context.EXPLICIT);
             boolean isRow = source == Oids.RECORD || analysis.types.isComposite(source);
             isConversion =
-                    path.way() == Way.RELABEL
-                            || path.way() == Way.VIA_OID
-                            || (path.way() == Way.VIA_TEXT
+                    path.method() == Method.RELABEL
+                            || path.method() == Method.VIA_OID
+                            || (path.method() == Method.VIA_TEXT
                                     && !(isRow && type.category() == TypeCategory.STRING));
         }
         return isConversion ? new Found.Conversion(type.oid()) : null;
@@ -122,7 +122,7 @@ final class FunctionLookup {
         var schema = qualified.schema();
         int namespace =
                 schema == null ? 0 : QualifiedName.namespace(schema, analysis.catalog, location);
-        analysis.use(schema);
+        analysis.reportSchema(schema);
         var found = new ArrayList<OverloadCandidate>();
         for (var procedure : ProcedureCatalog.named(analysis.catalog, qualified.name())) {
             int home = Extensions.namespace(procedure, analysis.catalog);

@@ -20,7 +20,7 @@ final class GroupingCheck {
 
     private final QueryScope scope;
 
-    /// The grouping keys, by [LocationStripper#hash].
+    /// The grouping keys, by [ExpressionEquality#hash].
     private final Map<Integer, List<Expr>> keys = new HashMap<>();
 
     private final boolean hasOnlyColumns;
@@ -33,7 +33,7 @@ final class GroupingCheck {
         for (var target : scope.query.targets) {
             if (groups.contains(target.group())) {
                 var key = flat(target.expression());
-                keys.computeIfAbsent(LocationStripper.hash(key), _ -> new ArrayList<>()).add(key);
+                keys.computeIfAbsent(ExpressionEquality.hash(key), _ -> new ArrayList<>()).add(key);
                 if (common.contains(target.group())) {
                     commonKeys.add(key);
                 }
@@ -153,8 +153,8 @@ final class GroupingCheck {
             return false;
         }
         var flat = flat(expression);
-        for (var key : keys.getOrDefault(LocationStripper.hash(flat), List.of())) {
-            if (LocationStripper.areEqual(key, flat)) {
+        for (var key : keys.getOrDefault(ExpressionEquality.hash(flat), List.of())) {
+            if (ExpressionEquality.areEqual(key, flat)) {
                 return true;
             }
         }

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.analyze;
 
-import dev.mainstay.sql.analyze.AssignmentAnalyzer.Place;
+import dev.mainstay.sql.analyze.AssignmentAnalyzer.ColumnTarget;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.PreparableStmt.InsertStmt;
 import dev.mainstay.sql.ast.PreparableStmt.LimitOption;
@@ -28,12 +28,12 @@ final class InsertAnalyzer {
     private final QueryScope scope;
     private final List<ResTarget> columns;
     private final OverridingKind override;
-    private final TargetTables.Written table;
-    private final List<Place> places;
+    private final TargetTables.WriteTarget table;
+    private final List<ColumnTarget> places;
 
     private InsertAnalyzer(
             QueryScope scope,
-            TargetTables.Written table,
+            TargetTables.WriteTarget table,
             List<ResTarget> columns,
             OverridingKind override) {
         this.scope = scope;
@@ -63,15 +63,16 @@ final class InsertAnalyzer {
         return query;
     }
 
-    private List<Place> places() {
-        var found = new ArrayList<Place>();
+    private List<ColumnTarget> places() {
+        var found = new ArrayList<ColumnTarget>();
         if (columns.isEmpty()) {
             var view = table.view();
             var shown = view == null ? table.relation() : view.relation();
             for (var column : shown.columns()) {
                 if (!column.isDropped()) {
                     found.add(
-                            new Place(stored(view, column.number()), column.name(), List.of(), 0));
+                            new ColumnTarget(
+                                    stored(view, column.number()), column.name(), List.of(), 0));
                 }
             }
             return found;
@@ -91,7 +92,9 @@ final class InsertAnalyzer {
                         .at(written.location() + 1);
             }
             (isPart ? parts : whole).add(attribute);
-            found.add(new Place(attribute, name, written.indirection(), written.location() + 1));
+            found.add(
+                    new ColumnTarget(
+                            attribute, name, written.indirection(), written.location() + 1));
         }
         return found;
     }
@@ -132,7 +135,7 @@ final class InsertAnalyzer {
     /// @param values empty for DEFAULT VALUES
     static List<Target> ofMerge(
             QueryScope scope,
-            TargetTables.Written table,
+            TargetTables.WriteTarget table,
             List<ResTarget> columns,
             List<Expression> values,
             OverridingKind override) {

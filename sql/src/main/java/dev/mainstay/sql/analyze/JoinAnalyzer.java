@@ -55,12 +55,12 @@ final class JoinAnalyzer {
     /// @param weak the join type in which this side is the nullable one
     private static FromAnalyzer.Item side(
             QueryScope scope, JoinExpr written, TableRef side, JoinType weak) {
-        var outer = scope.recursionBar;
+        var outer = scope.recursionBarrier;
         if (written.jointype() == weak || written.jointype() == JoinType.FULL) {
-            scope.recursionBar = "an outer join";
+            scope.recursionBarrier = "an outer join";
         }
         var item = FromAnalyzer.item(scope, side);
-        scope.recursionBar = outer;
+        scope.recursionBarrier = outer;
         return item;
     }
 
@@ -144,7 +144,7 @@ final class JoinAnalyzer {
             var a = left.top().columns().get(find(left.top(), name, "left"));
             var b = right.top().columns().get(find(right.top(), name, "right"));
             var equal =
-                    scope.analysis.operations.call(
+                    scope.analysis.operators.call(
                             List.of("="),
                             ColumnLookup.variable(a, 0, 0),
                             ColumnLookup.variable(b, 0, 0),

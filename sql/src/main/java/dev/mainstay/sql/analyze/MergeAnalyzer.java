@@ -82,7 +82,7 @@ final class MergeAnalyzer {
     }
 
     private static Query.MergeAction action(
-            QueryScope scope, TargetTables.Written table, MergeWhenClause when) {
+            QueryScope scope, TargetTables.WriteTarget table, MergeWhenClause when) {
         var condition =
                 when.condition() == null
                         ? null
@@ -105,7 +105,7 @@ final class MergeAnalyzer {
     }
 
     private static List<Target> targets(
-            QueryScope scope, TargetTables.Written table, MergeWhenClause when) {
+            QueryScope scope, TargetTables.WriteTarget table, MergeWhenClause when) {
         scope.query.targets = new ArrayList<>();
         return switch (when.commandType()) {
             case INSERT ->

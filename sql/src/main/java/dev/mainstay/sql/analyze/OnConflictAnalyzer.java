@@ -27,7 +27,7 @@ final class OnConflictAnalyzer {
     private OnConflictAnalyzer() {}
 
     static OnConflict analyze(
-            QueryScope scope, TargetTables.Written table, OnConflictClause conflict) {
+            QueryScope scope, TargetTables.WriteTarget table, OnConflictClause conflict) {
         var infer = conflict.infer();
         if (!conflict.isUpdate()) {
             var arbiters = arbiters(scope, table, infer);
@@ -70,7 +70,7 @@ final class OnConflictAnalyzer {
 
     /// Gives EXCLUDED the view's columns if the statement inserts through a view.
     private static NamespaceItem shown(
-            QueryScope scope, TargetTables.Written table, NamespaceItem excluded) {
+            QueryScope scope, TargetTables.WriteTarget table, NamespaceItem excluded) {
         var view = table.view();
         if (view == null) {
             return excluded;
@@ -90,7 +90,7 @@ final class OnConflictAnalyzer {
     }
 
     private static Candidates arbiters(
-            QueryScope scope, TargetTables.Written table, @Nullable InferClause infer) {
+            QueryScope scope, TargetTables.WriteTarget table, @Nullable InferClause infer) {
         if (infer == null) {
             return new Candidates(List.of(), null);
         }
@@ -138,7 +138,7 @@ final class OnConflictAnalyzer {
 
     private static void element(
             QueryScope scope,
-            TargetTables.Written table,
+            TargetTables.WriteTarget table,
             IndexElem element,
             int location,
             List<Integer> columns,

@@ -31,7 +31,7 @@ final class OrderedSetAnalyzer {
 
     private OrderedSetAnalyzer() {}
 
-    static boolean isOne(Procedure procedure) {
+    static boolean isOrderedSet(Procedure procedure) {
         return DIRECT.containsKey(procedure.oid());
     }
 

@@ -98,7 +98,7 @@ final class ParameterTypes {
 
     /// Returns the inferred types after the whole statement is analyzed. Throws if any is still
     /// unknown.
-    List<Integer> settled() {
+    List<Integer> finish() {
         if (types == null) {
             return List.of();
         }

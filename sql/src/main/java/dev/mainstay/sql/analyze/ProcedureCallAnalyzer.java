@@ -82,7 +82,7 @@ final class ProcedureCallAnalyzer {
     private static boolean takes(Routine procedure, List<Expression> arguments) {
         var isGiven = new boolean[procedure.parameters().size()];
         for (int i = 0; i < arguments.size(); i++) {
-            int place = placeOf(procedure, arguments, i);
+            int place = parameterIndex(procedure, arguments, i);
             if (place < 0) {
                 return false;
             }
@@ -93,7 +93,7 @@ final class ProcedureCallAnalyzer {
     }
 
     /// Returns the index of the parameter that an argument is for, or -1.
-    private static int placeOf(Routine procedure, List<Expression> arguments, int index) {
+    private static int parameterIndex(Routine procedure, List<Expression> arguments, int index) {
         var parameters = procedure.parameters();
         if (arguments.get(index) instanceof Expression.NamedArgExpr named) {
             return parameters.stream().map(Routine.Parameter::name).toList().indexOf(named.name());
@@ -108,7 +108,7 @@ final class ProcedureCallAnalyzer {
         var arguments = new ArrayList<Expression>();
         for (int i = 0; i < call.args().size(); i++) {
             var argument = call.args().get(i);
-            var parameter = procedure.parameters().get(placeOf(procedure, call.args(), i));
+            var parameter = procedure.parameters().get(parameterIndex(procedure, call.args(), i));
             if (parameter.isInput()) {
                 arguments.add(argument);
             } else if (valueOf(argument) instanceof Expression.ParamRef unread) {

@@ -18,10 +18,10 @@ final class QueryEquality {
 
     /// Returns `expression` with each subquery replaced by an equal subquery of `like`, so that
     /// `equals` can match the two.
-    static Expr adopted(Expr expression, Expr like) {
+    static Expr withSharedSubqueries(Expr expression, Expr like) {
         var known = new ArrayList<Query>();
         collect(like, known);
-        return known.isEmpty() ? expression : adopted(expression, known);
+        return known.isEmpty() ? expression : withSharedSubqueries(expression, known);
     }
 
     private static void collect(Expr expression, List<Query> to) {
@@ -31,8 +31,8 @@ final class QueryEquality {
         ExprTree.each(expression, child -> collect(child, to));
     }
 
-    private static Expr adopted(Expr expression, List<Query> known) {
-        var inner = ExprTree.map(expression, child -> adopted(child, known));
+    private static Expr withSharedSubqueries(Expr expression, List<Query> known) {
+        var inner = ExprTree.map(expression, child -> withSharedSubqueries(child, known));
         if (inner instanceof Expr.SubLink link) {
             for (var query : known) {
                 if (areEqual(query, link.query())) {
@@ -85,7 +85,7 @@ final class QueryEquality {
         if (a == null || b == null) {
             return a == null && b == null;
         }
-        return LocationStripper.areEqual(a, b);
+        return ExpressionEquality.areEqual(a, b);
     }
 
     private static <T> boolean areEqual(List<T> a, List<T> b, BiPredicate<T, T> test) {
@@ -150,19 +150,19 @@ final class QueryEquality {
                     b instanceof RangeEntry.Join y
                             && x.kind() == y.kind()
                             && areEqual(
-                                    x.expressions(), y.expressions(), LocationStripper::areEqual);
+                                    x.expressions(), y.expressions(), ExpressionEquality::areEqual);
             case RangeEntry.Function x ->
                     b instanceof RangeEntry.Function y
                             && x.hasOrdinality() == y.hasOrdinality()
                             && x.widths().equals(y.widths())
-                            && areEqual(x.calls(), y.calls(), LocationStripper::areEqual);
+                            && areEqual(x.calls(), y.calls(), ExpressionEquality::areEqual);
             case RangeEntry.Values x ->
                     b instanceof RangeEntry.Values y
                             && areEqual(
                                     x.rows(),
                                     y.rows(),
                                     (one, other) ->
-                                            areEqual(one, other, LocationStripper::areEqual));
+                                            areEqual(one, other, ExpressionEquality::areEqual));
         };
     }
 }

@@ -34,7 +34,7 @@ final class QueryScope {
     /// Common table expressions that can be referred to, by name.
     final Map<String, CteItem> ctes = new LinkedHashMap<>();
 
-    /// Caches [LocationStripper#hash] of the target expressions.
+    /// Caches [ExpressionEquality#hash] of the target expressions.
     final IdentityHashMap<Expr, Integer> targetHashes = new IdentityHashMap<>();
 
     /// The items of the current WITH that are not visible yet, for the hint of an error.
@@ -56,7 +56,7 @@ final class QueryScope {
     @Nullable CteItem recursion;
 
     /// The enclosing construct that forbids a recursive reference here, as errors name it; or null.
-    @Nullable String recursionBar;
+    @Nullable String recursionBarrier;
 
     /// The window definitions as written, in WINDOW and after OVER.
     final List<WindowDef> windows = new ArrayList<>();

@@ -56,7 +56,7 @@ final class RelationLookup {
                                     + "\"")
                     .at(location);
         }
-        analysis.use(name.schemaname());
+        analysis.reportSchema(name.schemaname());
         var relation = find(analysis, name.schemaname(), name.relname());
         if (relation == null) {
             throw missing(analysis, name).at(location);

@@ -12,7 +12,7 @@ final class RoutineExpressionAnalyzer {
 
     private RoutineExpressionAnalyzer() {}
 
-    /// See [Analyzer#analyzeCode].
+    /// See [Analyzer#analyzeInRoutine].
     static @Nullable Expr analyze(
             AnalysisState analysis, Expression expression, int type, int typmod) {
         var value = analyze(analysis, expression);
@@ -41,14 +41,14 @@ final class RoutineExpressionAnalyzer {
         if (value.type() == type && typmod < 0) {
             return value;
         }
-        var manner = CoercionMode.assignment(0);
-        var fitted = analysis.coercions.toTarget(value, type, typmod, manner);
+        var mode = CoercionMode.assignment(0);
+        var fitted = analysis.coercions.toTarget(value, type, typmod, mode);
         if (fitted != null) {
             return fitted;
         }
         int base = analysis.types.base(type);
-        var byText = new Expr.CoerceViaText(value, base, -1, manner.form(), 0);
-        var whole = analysis.coercions.toTarget(byText, type, typmod, manner);
+        var byText = new Expr.CoerceViaText(value, base, -1, mode.form(), 0);
+        var whole = analysis.coercions.toTarget(byText, type, typmod, mode);
         return whole == null ? byText : whole;
     }
 

@@ -13,17 +13,17 @@ final class RowCoercion {
 
     private RowCoercion() {}
 
-    static Expr toComposite(AnalysisState analysis, Expr row, int target, CoercionMode manner) {
+    static Expr toComposite(AnalysisState analysis, Expr row, int target, CoercionMode mode) {
         var coercions = analysis.coercions;
         var types = analysis.types;
         var fields = fields(analysis, row);
         if (fields == null) {
-            throw coercions.cannotCast(Oids.RECORD, target).at(manner.place(row));
+            throw coercions.cannotCast(Oids.RECORD, target).at(mode.errorPosition(row));
         }
         int base = types.base(target);
         var relation = analysis.catalog.relation(types.type(base).relation());
         if (relation == null) {
-            throw coercions.cannotCast(Oids.RECORD, target).at(manner.place(row));
+            throw coercions.cannotCast(Oids.RECORD, target).at(mode.errorPosition(row));
         }
         var converted = new ArrayList<Expr>();
         var names = new ArrayList<String>();
@@ -35,7 +35,7 @@ final class RowCoercion {
                 continue;
             }
             if (next == fields.size()) {
-                throw mismatch(analysis, target, row, manner, "Input has too few columns.");
+                throw mismatch(analysis, target, row, mode, "Input has too few columns.");
             }
             var field = fields.get(next++);
             var value =
@@ -43,13 +43,13 @@ final class RowCoercion {
                             field,
                             column.type(),
                             column.typmod(),
-                            new CoercionMode(manner.context(), Expr.Form.IMPLICIT_CAST, 0));
+                            new CoercionMode(mode.context(), Expr.Form.IMPLICIT_CAST, 0));
             if (value == null) {
                 throw mismatch(
                         analysis,
                         target,
                         field,
-                        manner,
+                        mode,
                         "Cannot cast type %s to %s in column %d."
                                 .formatted(
                                         types.name(field.type()), types.name(column.type()), next));
@@ -57,12 +57,12 @@ final class RowCoercion {
             converted.add(value);
         }
         if (next != fields.size()) {
-            throw mismatch(analysis, target, row, manner, "Input has too many columns.");
+            throw mismatch(analysis, target, row, mode, "Input has too many columns.");
         }
         Expr result = new Expr.Row(base, List.copyOf(converted), names, ExprLocations.of(row));
         return base == target
                 ? result
-                : new Expr.CoerceToDomain(result, target, -1, manner.form(), manner.location());
+                : new Expr.CoerceToDomain(result, target, -1, mode.form(), mode.location());
     }
 
     /// Returns the fields of a record, or null if they are known only at run time.
@@ -82,10 +82,10 @@ final class RowCoercion {
     }
 
     private static SqlException mismatch(
-            AnalysisState analysis, int target, Expr about, CoercionMode manner, String detail) {
+            AnalysisState analysis, int target, Expr about, CoercionMode mode, String detail) {
         return analysis.coercions
                 .cannotCast(Oids.RECORD, target)
                 .withDetail(detail)
-                .at(manner.place(about));
+                .at(mode.errorPosition(about));
     }
 }

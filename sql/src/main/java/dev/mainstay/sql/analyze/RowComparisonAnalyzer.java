@@ -60,7 +60,7 @@ final class RowComparisonAnalyzer {
 
     private static Expr pair(
             QueryScope scope, List<String> name, Expr left, Expr right, int location) {
-        var call = scope.analysis.operations.call(name, left, right, location);
+        var call = scope.analysis.operators.call(name, left, right, location);
         if (call.type() != Oids.BOOL) {
             throw new SqlException(
                             SqlState.DATATYPE_MISMATCH,

@@ -25,20 +25,20 @@ final class SearchCycleRewrite {
     private static final int RECORD_EQUAL_FUNCTION = 2981;
 
     private final QueryScope scope;
-    private final SearchCycleAnalyzer traversal;
+    private final SearchCycleClauses traversal;
     private final CteItem item;
 
     /// The number of the item's own columns.
     private final int width;
 
-    private SearchCycleRewrite(QueryScope scope, SearchCycleAnalyzer traversal, CteItem item) {
+    private SearchCycleRewrite(QueryScope scope, SearchCycleClauses traversal, CteItem item) {
         this.scope = scope;
         this.traversal = traversal;
         this.item = item;
         this.width = item.types.size() - traversal.added().size();
     }
 
-    static void apply(QueryScope scope, SearchCycleAnalyzer traversal, CteItem item, Query union) {
+    static void apply(QueryScope scope, SearchCycleClauses traversal, CteItem item, Query union) {
         new SearchCycleRewrite(scope, traversal, item).apply(union);
     }
 
@@ -146,7 +146,7 @@ final class SearchCycleRewrite {
         var entry = around(step, query, added, "*TROCRN*");
         var mark = new Expr.Var(1, column + 1, traversal.mark().type(), -1, 0, 0);
         entry.query().where =
-                scope.analysis.operations.call(List.of("<>"), mark, traversal.mark(), 0);
+                scope.analysis.operators.call(List.of("<>"), mark, traversal.mark(), 0);
         return entry;
     }
 

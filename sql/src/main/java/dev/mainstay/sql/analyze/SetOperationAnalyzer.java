@@ -47,7 +47,8 @@ final class SetOperationAnalyzer {
         for (int i = 0; i < names.size(); i++) {
             var shown = top.columns().get(i);
             columns.add(new Column(leftmost, i + 1, shown.type(), shown.typmod()));
-            var variable = ColumnLookup.variable(columns.getLast(), 0, place(scope, leftmost, i));
+            var variable =
+                    ColumnLookup.variable(columns.getLast(), 0, columnLocation(scope, leftmost, i));
             query.targets.add(new Target(variable, names.get(i), 0, false, 0, 0, 0));
         }
         // Make the result columns visible, so that an expression in ORDER BY gets the right error.
@@ -83,7 +84,7 @@ final class SetOperationAnalyzer {
     }
 
     /// Returns the position of a column in the text of the leftmost query.
-    private static int place(QueryScope scope, int leftmost, int column) {
+    private static int columnLocation(QueryScope scope, int leftmost, int column) {
         return scope.entry(leftmost) instanceof RangeEntry.Subquery subquery
                 ? ExprLocations.of(subquery.query().targets.get(column).expression())
                 : 0;
@@ -130,7 +131,7 @@ final class SetOperationAnalyzer {
         }
         var inner = scope.child();
         inner.resolvesUnknowns = false;
-        inner.recursionBar = recursionBar;
+        inner.recursionBarrier = recursionBarrier;
         var query = SelectAnalyzer.analyze(inner, select);
         var columns = new ArrayList<Expr>();
         for (var target : query.targets) {
@@ -143,7 +144,7 @@ final class SetOperationAnalyzer {
     }
 
     /// The enclosing operator that forbids a recursive reference, as errors name it; or null.
-    private @Nullable String recursionBar;
+    private @Nullable String recursionBarrier;
 
     private int add(Query query) {
         var entry = entry(query, scope.query.range.size() + 1);
@@ -169,10 +170,10 @@ final class SetOperationAnalyzer {
         if (select.larg() == null || select.rarg() == null) {
             throw new AssertionError(select);
         }
-        var outerBar = recursionBar;
+        var outerBar = recursionBarrier;
         boolean isUnion = select.op() == PreparableStmt.SetOperation.UNION;
         if (!isUnion && outerBar == null && select.all()) {
-            recursionBar = name;
+            recursionBarrier = name;
         }
         var left = part(select.larg(), false);
         var recursion = scope.recursion;
@@ -180,10 +181,10 @@ final class SetOperationAnalyzer {
             defineRecursion(recursion, left);
         }
         if (select.op() == PreparableStmt.SetOperation.EXCEPT && outerBar == null) {
-            recursionBar = name;
+            recursionBarrier = name;
         }
         var right = part(select.rarg(), false);
-        recursionBar = outerBar;
+        recursionBarrier = outerBar;
         if (left.columns().size() != right.columns().size()) {
             throw new SqlException(
                             SqlState.SYNTAX_ERROR,

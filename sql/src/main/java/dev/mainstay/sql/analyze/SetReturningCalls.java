@@ -11,12 +11,12 @@ final class SetReturningCalls {
     private SetReturningCalls() {}
 
     static boolean isIn(Expr expression) {
-        return place(expression) >= 0;
+        return firstLocation(expression) >= 0;
     }
 
     /// Returns the position of the first such call, 0 if its position is unknown, or -1 if there is
     /// none.
-    static int place(Expr expression) {
+    static int firstLocation(Expr expression) {
         int[] place = {-1};
         ExprTree.contains(
                 expression,
@@ -36,7 +36,7 @@ final class SetReturningCalls {
         if (!scope.kind.allowsSets()) {
             throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED,
-                            "set-returning functions are not allowed in " + scope.kind.place)
+                            "set-returning functions are not allowed in " + scope.kind.errorName)
                     .at(location);
         }
         if (scope.kind != ExpressionKind.FROM_FUNCTION) {

@@ -31,7 +31,7 @@ final class SortClauseAnalyzer {
                             ? findExpression(scope, item.node(), kind)
                             : find(scope, item.node(), kind);
             var key = known(scope, index);
-            var sorting = SortItemAnalyzer.of(scope.analysis, item, key);
+            var sorting = SortItemOrder.of(scope.analysis, item, key);
             int group = TargetListAnalyzer.group(scope.query, index);
             boolean isPresent =
                     clauses.stream()
@@ -51,7 +51,7 @@ final class SortClauseAnalyzer {
 
     /// Returns true if both sort by the same order or its reverse, so that the second key is
     /// redundant.
-    private static boolean isSameOrReverse(GroupClause clause, SortItemAnalyzer sorting) {
+    private static boolean isSameOrReverse(GroupClause clause, SortItemOrder sorting) {
         return clause.operator() == sorting.operator()
                 || clause.operator() == BuiltInOperators.get(sorting.operator()).commutator();
     }
@@ -102,7 +102,7 @@ final class SortClauseAnalyzer {
             }
             if (found < 0) {
                 found = i;
-            } else if (!LocationStripper.areEqual(
+            } else if (!ExpressionEquality.areEqual(
                     targets.get(found).expression(), target.expression())) {
                 throw new SqlException(
                                 SqlState.AMBIGUOUS_COLUMN,
@@ -154,11 +154,11 @@ final class SortClauseAnalyzer {
     static int findExpression(QueryScope scope, Expression item, ExpressionKind kind) {
         var expression = ExpressionAnalyzer.analyze(scope, item, kind);
         var targets = scope.query.targets;
-        int hash = LocationStripper.hash(expression);
+        int hash = ExpressionEquality.hash(expression);
         for (int i = 0; i < targets.size(); i++) {
-            var target = LocationStripper.withoutCasts(targets.get(i).expression());
-            if (scope.targetHashes.computeIfAbsent(target, LocationStripper::hash) == hash
-                    && LocationStripper.areEqual(target, expression)) {
+            var target = ExpressionEquality.withoutImplicitCasts(targets.get(i).expression());
+            if (scope.targetHashes.computeIfAbsent(target, ExpressionEquality::hash) == hash
+                    && ExpressionEquality.areEqual(target, expression)) {
                 return i;
             }
         }

@@ -36,7 +36,7 @@ final class SubLinkAnalyzer {
     }
 
     private static Query subquery(QueryScope scope, SelectStmt select, int location) {
-        var place = scope.kind.subqueryFree;
+        var place = scope.kind.subqueryErrorName;
         if (place != null) {
             throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED, "cannot use subquery in " + place)
@@ -44,7 +44,7 @@ final class SubLinkAnalyzer {
         }
         scope.query.hasSubLinks = true;
         var inner = scope.child();
-        inner.recursionBar = "a subquery";
+        inner.recursionBarrier = "a subquery";
         return SelectAnalyzer.analyze(inner, select);
     }
 

@@ -25,7 +25,7 @@ final class TargetTables {
     /// @param entry its index in the range table
     /// @param item the names by which the statement refers to it
     /// @param view the updatable view that the statement names, or null
-    record Written(Relation relation, int entry, NamespaceItem item, @Nullable View view) {
+    record WriteTarget(Relation relation, int entry, NamespaceItem item, @Nullable View view) {
 
         Relation.Column column(int attribute) {
             return relation.column(attribute);
@@ -40,7 +40,7 @@ final class TargetTables {
 
     private TargetTables() {}
 
-    static Written open(QueryScope scope, RangeVar name) {
+    static WriteTarget open(QueryScope scope, RangeVar name) {
         var relation = RelationLookup.get(scope.analysis, name);
         if (scope.query.command == Query.Command.MERGE && relation.kind() != RelationKind.TABLE) {
             throw notForMerge(relation);
@@ -48,7 +48,7 @@ final class TargetTables {
         if (relation.kind() == RelationKind.VIEW && hasTrigger(relation, scope.query.command)) {
             var view = RangeTable.view(scope, relation, name.alias());
             scope.query.resultEntry = view.entry();
-            return new Written(relation, view.entry(), view, null);
+            return new WriteTarget(relation, view.entry(), view, null);
         }
         if (relation.kind() == RelationKind.VIEW && relation.namespace() != PG_CATALOG) {
             return openView(scope, relation, name);
@@ -56,7 +56,7 @@ final class TargetTables {
         check(relation);
         var item = RangeTable.table(scope, relation, !name.inh(), name.alias(), true);
         scope.query.resultEntry = item.entry();
-        return new Written(relation, item.entry(), item, null);
+        return new WriteTarget(relation, item.entry(), item, null);
     }
 
     /// Returns true if the view has an INSTEAD OF trigger for the command.
@@ -88,7 +88,7 @@ final class TargetTables {
                 .withDetail("This operation is not supported for " + kind + ".");
     }
 
-    private static Written openView(QueryScope scope, Relation view, RangeVar name) {
+    private static WriteTarget openView(QueryScope scope, Relation view, RangeVar name) {
         int entry = scope.query.range.size() + 1;
         var opened = UpdatableViews.open(scope.analysis, view, scope.query.command, entry);
         RangeTable.table(scope, opened.base(), false, null, true);
@@ -106,7 +106,7 @@ final class TargetTables {
                         entry,
                         opened.columns());
         var seen = new View(view, opened.columns(), opened.conditions(), opened.isBarrier());
-        return new Written(opened.base(), entry, item, seen);
+        return new WriteTarget(opened.base(), entry, item, seen);
     }
 
     /// Returns an item that maps the view's column names to range table entry `entry`. Computed

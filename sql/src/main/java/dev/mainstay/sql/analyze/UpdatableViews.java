@@ -33,7 +33,7 @@ final class UpdatableViews {
     /// @param isBarrier whether the view or a view below it has `security_barrier`
     /// @param innerViews the views between the view and the table, outermost first
     /// @param checks the conditions of WITH CHECK OPTION, innermost first
-    record Opened(
+    record ResolvedView(
             Relation base,
             int entry,
             List<Expr> columns,
@@ -63,7 +63,8 @@ final class UpdatableViews {
     }
 
     /// @param entry the index that the table has or will have in the range table
-    static Opened open(AnalysisState analysis, Relation view, Query.Command command, int entry) {
+    static ResolvedView open(
+            AnalysisState analysis, Relation view, Query.Command command, int entry) {
         return new UpdatableViews(analysis, command).open(view, entry, false);
     }
 
@@ -86,11 +87,11 @@ final class UpdatableViews {
     }
 
     /// @param isChecked whether an outer view has WITH CASCADED CHECK OPTION
-    private Opened open(Relation view, int entry, boolean isChecked) {
+    private ResolvedView open(Relation view, int entry, boolean isChecked) {
         var option = view.options().get("check_option");
         boolean isCascaded = isChecked || "cascaded".equalsIgnoreCase(option);
         var query = ViewExpander.open(analysis, view);
-        var obstacle = obstacle(query);
+        var obstacle = whyNotUpdatable(query);
         if (obstacle != null) {
             throw notUpdatable(view, obstacle);
         }
@@ -128,13 +129,13 @@ final class UpdatableViews {
         if (again != null) {
             checks.add(new ViewCheck(view.name(), replace(again, source, 0, below.columns())));
         }
-        return new Opened(below.base(), entry, columns, conditions, isBarrier, inner, checks);
+        return new ResolvedView(below.base(), entry, columns, conditions, isBarrier, inner, checks);
     }
 
     /// Adds a condition to the conditions of a view, behind its security barrier if it has one.
     static List<Expr> and(List<Expr> ofView, boolean isBarrier, Expr condition) {
         if (isBarrier) {
-            return SecurityBarriers.behind(ofView, condition);
+            return SecurityBarriers.addBehindBarrier(ofView, condition);
         }
         var all = new ArrayList<>(ofView);
         all.add(condition);
@@ -149,14 +150,14 @@ final class UpdatableViews {
         return relation;
     }
 
-    private Opened base(RangeEntry.Table table, int entry) {
+    private ResolvedView base(RangeEntry.Table table, int entry) {
         var relation = relation(table.relation());
         TargetTables.check(relation);
         var columns = new ArrayList<Expr>();
         for (var column : relation.columns()) {
             columns.add(new Expr.Var(entry, column.number(), column.type(), column.typmod(), 0, 0));
         }
-        return new Opened(relation, entry, columns, List.of(), false, List.of(), List.of());
+        return new ResolvedView(relation, entry, columns, List.of(), false, List.of(), List.of());
     }
 
     /// Replaces references to entry `source`, `depth` levels out, by the expressions in `columns`.
@@ -185,7 +186,7 @@ final class UpdatableViews {
     }
 
     /// Returns why a view is not automatically updatable, in the wording of the error; or null.
-    static @Nullable String obstacle(Query query) {
+    static @Nullable String whyNotUpdatable(Query query) {
         if (!query.distinct.isEmpty()) {
             return "Views containing DISTINCT";
         }

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.analyze;
 
-import dev.mainstay.sql.analyze.AssignmentAnalyzer.Place;
+import dev.mainstay.sql.analyze.AssignmentAnalyzer.ColumnTarget;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.PreparableStmt.OverridingKind;
 import dev.mainstay.sql.ast.PreparableStmt.UpdateStmt;
@@ -36,7 +36,7 @@ final class UpdateAnalyzer {
     }
 
     /// Adds the written table and the items of FROM or USING, which must not refer to that table.
-    static void from(QueryScope scope, TargetTables.Written table, List<TableRef> others) {
+    static void from(QueryScope scope, TargetTables.WriteTarget table, List<TableRef> others) {
         scope.query.from.add(new FromItem.Entry(table.entry()));
         scope.namespace.add(table.item().lateral(true, false));
         FromAnalyzer.analyze(scope, others);
@@ -45,7 +45,7 @@ final class UpdateAnalyzer {
 
     /// Analyzes WHERE, and puts the conditions of a written view before it.
     static @Nullable Expr where(
-            QueryScope scope, TargetTables.Written table, @Nullable Expression written) {
+            QueryScope scope, TargetTables.WriteTarget table, @Nullable Expression written) {
         var condition =
                 written == null
                         ? null
@@ -65,7 +65,7 @@ final class UpdateAnalyzer {
     /// Returns the number of the table column that a name refers to, through the view if there is
     /// one.
     static int attribute(
-            Query.Command command, TargetTables.Written table, String name, int location) {
+            Query.Command command, TargetTables.WriteTarget table, String name, int location) {
         var view = table.view();
         var shown = view == null ? table.relation() : view.relation();
         var column = shown.column(name);
@@ -93,7 +93,7 @@ final class UpdateAnalyzer {
     }
 
     static List<Target> assignments(
-            QueryScope scope, TargetTables.Written table, List<ResTarget> written) {
+            QueryScope scope, TargetTables.WriteTarget table, List<ResTarget> written) {
         var values = new ArrayList<Expr>(written.size());
         var outer = scope.kind;
         scope.kind = ExpressionKind.UPDATE_SOURCE;
@@ -120,7 +120,7 @@ final class UpdateAnalyzer {
             var name = String.valueOf(item.name());
             int location = item.location() + 1;
             int attribute = attribute(Query.Command.UPDATE, table, name, location);
-            var place = new Place(attribute, name, item.indirection(), location);
+            var place = new ColumnTarget(attribute, name, item.indirection(), location);
             var column = table.column(attribute);
             var present =
                     new Expr.Var(

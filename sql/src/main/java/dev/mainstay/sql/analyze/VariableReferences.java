@@ -1,6 +1,6 @@
 package dev.mainstay.sql.analyze;
 
-import dev.mainstay.sql.ast.BlockStep.Conflict;
+import dev.mainstay.sql.ast.BlockStep.VariableConflict;
 import dev.mainstay.sql.ast.Expression.ColumnRef;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -21,7 +21,7 @@ final class VariableReferences {
             return ColumnReferences.column(scope, reference);
         }
         var value = field(scope, value(variable, location), names, variable.length(), location);
-        if (value != null && variables.conflict() == Conflict.VARIABLE) {
+        if (value != null && variables.conflict() == VariableConflict.VARIABLE) {
             return value;
         }
         Expr column;
@@ -36,7 +36,7 @@ final class VariableReferences {
             }
             return value;
         }
-        if (value == null || variables.conflict() == Conflict.COLUMN) {
+        if (value == null || variables.conflict() == VariableConflict.COLUMN) {
             return column;
         }
         throw new SqlException(

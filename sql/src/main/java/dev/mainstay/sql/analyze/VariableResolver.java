@@ -1,6 +1,6 @@
 package dev.mainstay.sql.analyze;
 
-import dev.mainstay.sql.ast.BlockStep.Conflict;
+import dev.mainstay.sql.ast.BlockStep.VariableConflict;
 import dev.mainstay.sql.type.NamedTypes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,5 +23,5 @@ public interface VariableResolver {
     @Nullable NamedTypes fields(int number);
 
     /// Returns how to resolve a name that is both a variable and a column.
-    Conflict conflict();
+    VariableConflict conflict();
 }

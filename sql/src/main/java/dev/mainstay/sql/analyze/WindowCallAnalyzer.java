@@ -25,7 +25,7 @@ final class WindowCallAnalyzer {
         if (!scope.kind.allowsWindows()) {
             throw new SqlException(
                             SqlState.WINDOWING_ERROR,
-                            "window functions are not allowed in " + scope.kind.place)
+                            "window functions are not allowed in " + scope.kind.errorName)
                     .at(call.location());
         }
         scope.query.hasWindows = true;
@@ -41,7 +41,7 @@ final class WindowCallAnalyzer {
     }
 
     private static void check(Expr argument) {
-        int location = SetReturningCalls.place(argument);
+        int location = SetReturningCalls.firstLocation(argument);
         if (location >= 0) {
             throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED,

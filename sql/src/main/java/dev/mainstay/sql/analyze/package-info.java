@@ -13,11 +13,11 @@
 /// [UpdateAnalyzer], [DeleteAnalyzer], [MergeAnalyzer], [ProcedureCallAnalyzer].
 ///
 /// **FROM and WITH:** [FromAnalyzer], [JoinAnalyzer], [FromFunctionAnalyzer], [RangeTable],
-/// [NamespaceItem], [ViewExpander], [CteAnalyzer], [CteItem], [SearchCycleAnalyzer],
+/// [NamespaceItem], [ViewExpander], [CteAnalyzer], [CteItem], [SearchCycleClauses],
 /// [SearchCycleRewrite].
 ///
 /// **Other clauses:** [TargetListAnalyzer], [ResultColumnNames], [ColumnOrigins],
-/// [GroupByAnalyzer], [GroupingCheck], [SortClauseAnalyzer], [SortItemAnalyzer], [SortOperators],
+/// [GroupByAnalyzer], [GroupingCheck], [SortClauseAnalyzer], [SortItemOrder], [SortOperators],
 /// [WindowAnalyzer], [LimitAnalyzer], [LockingClauseAnalyzer].
 ///
 /// **Writes:** [TargetTables], [UpdatableViews], [AssignmentAnalyzer], [MultiAssignmentSources],
@@ -26,7 +26,7 @@
 /// **Expressions:** [ExpressionAnalyzer], [LiteralAnalyzer], [ComparisonAnalyzer],
 /// [RowComparisonAnalyzer], [ConditionalAnalyzer], [ArrayAndFieldAnalyzer],
 /// [JsonSubscriptAnalyzer], [SubLinkAnalyzer], [StoredExpressionAnalyzer],
-/// [RoutineExpressionAnalyzer], [ExprLocations], [LocationStripper], [QueryEquality].
+/// [RoutineExpressionAnalyzer], [ExprLocations], [ExpressionEquality], [QueryEquality].
 ///
 /// **Calls:** [FunctionCallAnalyzer], [FunctionLookup], [OperatorLookup], [OverloadResolution],
 /// [OverloadCandidate], [Polymorphism], [CallChecks], [SetReturningCalls], [AggregateAnalyzer],

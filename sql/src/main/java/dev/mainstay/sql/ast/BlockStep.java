@@ -10,7 +10,7 @@ public sealed interface BlockStep {
     int line();
 
     /// `#variable_conflict`: what a name means that matches both a variable and a column.
-    enum Conflict {
+    enum VariableConflict {
         ERROR,
         VARIABLE,
         COLUMN
@@ -18,7 +18,7 @@ public sealed interface BlockStep {
 
     /// `<<label>> DECLARE … BEGIN … EXCEPTION … END`.
     record Block(
-            Conflict conflict,
+            VariableConflict conflict,
             @Nullable String label,
             List<Declaration> declarations,
             List<BlockStep> steps,
@@ -78,7 +78,7 @@ public sealed interface BlockStep {
     ///
     /// @param operand null for a searched CASE; else each branch's condition is a list of values
     /// @param otherwise null if there is no ELSE
-    record Choice(
+    record Case(
             @Nullable String operand,
             List<Branch> branches,
             @Nullable List<BlockStep> otherwise,
@@ -90,7 +90,7 @@ public sealed interface BlockStep {
             implements BlockStep {}
 
     /// `FOR i IN REVERSE from .. to BY step`.
-    record Count(
+    record ForInteger(
             @Nullable String label,
             String variable,
             boolean isReverse,
@@ -102,7 +102,7 @@ public sealed interface BlockStep {
             implements BlockStep {}
 
     /// FOR … IN a query. Either `query` or `dynamic` is set.
-    record Each(
+    record ForQuery(
             @Nullable String label,
             List<String> targets,
             @Nullable String query,
@@ -112,7 +112,7 @@ public sealed interface BlockStep {
             implements BlockStep {}
 
     /// FOR … IN a bound cursor.
-    record EachOfCursor(
+    record ForCursor(
             @Nullable String label,
             List<String> targets,
             String cursor,
@@ -145,7 +145,7 @@ public sealed interface BlockStep {
     record Close(String cursor, int line) implements BlockStep {}
 
     /// FOREACH … IN ARRAY.
-    record Elements(
+    record ForEach(
             @Nullable String label,
             List<String> targets,
             int slice,
@@ -155,7 +155,7 @@ public sealed interface BlockStep {
             implements BlockStep {}
 
     /// EXIT or CONTINUE.
-    record Leave(boolean isNext, @Nullable String label, @Nullable String condition, int line)
+    record Exit(boolean isContinue, @Nullable String label, @Nullable String condition, int line)
             implements BlockStep {}
 
     record Return(@Nullable String value, int line) implements BlockStep {}
@@ -187,10 +187,10 @@ public sealed interface BlockStep {
     record Assert(String condition, @Nullable String message, int line) implements BlockStep {}
 
     /// GET [STACKED] DIAGNOSTICS. The name of each item is its target variable.
-    record Diagnose(boolean isStacked, List<Option> items, int line) implements BlockStep {}
+    record GetDiagnostics(boolean isStacked, List<Option> items, int line) implements BlockStep {}
 
     /// COMMIT or ROLLBACK.
-    record End(boolean isCommit, int line) implements BlockStep {}
+    record EndTransaction(boolean isCommit, int line) implements BlockStep {}
 
-    record Nothing(int line) implements BlockStep {}
+    record NullStatement(int line) implements BlockStep {}
 }

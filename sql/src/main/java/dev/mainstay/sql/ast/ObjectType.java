@@ -49,7 +49,7 @@ public enum ObjectType {
     VIEW;
 
     /// Returns the keywords that name this kind in a statement, in upper case.
-    public String words() {
+    public String keywords() {
         return switch (this) {
             case ACCESS_METHOD -> "ACCESS METHOD";
             case DOMCONSTRAINT, TABCONSTRAINT -> "CONSTRAINT";

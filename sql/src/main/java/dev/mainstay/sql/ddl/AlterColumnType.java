@@ -164,7 +164,7 @@ final class AlterColumnType {
         try {
             var value =
                     new Analyzer(ddl.analyzer())
-                            .reread(
+                            .readForDeparse(
                                     text,
                                     null,
                                     DdlExpressionKind.DEFAULT,

@@ -89,7 +89,7 @@ final class CommentDdl {
                 ddl.permissions().checkDatabaseOwner();
                 yield new ObjectAddress(BuiltInObjects.CLASS_DATABASE, BuiltInObjects.DATABASE, 0);
             }
-            default -> throw SqlException.unsupported("COMMENT ON " + type.words());
+            default -> throw SqlException.unsupported("COMMENT ON " + type.keywords());
         };
     }
 

@@ -25,11 +25,14 @@ final class DomainTextRewrite {
         checkOids = domain.checks().stream().map(Check::oid).toList();
         oid = domain.oid();
         var text = domain.defaultText();
-        value = text == null ? null : analyzer.reread(text, null, DdlExpressionKind.DEFAULT, 0, -1);
+        value =
+                text == null
+                        ? null
+                        : analyzer.readForDeparse(text, null, DdlExpressionKind.DEFAULT, 0, -1);
         checks =
                 domain.checks().stream()
                         .map(check ->
-                                analyzer.rereadDomainCheck(
+                                analyzer.readDomainCheckForDeparse(
                                         check.expression(), domain.base(), domain.baseTypmod()))
                         .toList();
     }

@@ -108,7 +108,7 @@ final class DropStatements {
             return absent(statement, DdlErrors.noSchema(schema));
         }
         var found = ddl.find(schema, names.getLast());
-        var kind = type.words().toLowerCase(Locale.ROOT);
+        var kind = type.keywords().toLowerCase(Locale.ROOT);
         if (found == null) {
             boolean isIndex = type == ObjectType.INDEX;
             return absent(
@@ -228,7 +228,7 @@ final class DropStatements {
     /// Reports a missing object, also of a kind that cannot exist here.
     private @Nullable ObjectAddress missing(DropStmt statement, ObjectWithArgs object) {
         var type = statement.removeType();
-        var kind = type.words().toLowerCase(Locale.ROOT);
+        var kind = type.keywords().toLowerCase(Locale.ROOT);
         var names = object.names();
         var name = String.join(".", names);
         var state = SqlState.UNDEFINED_OBJECT;

@@ -128,7 +128,7 @@ final class GrantDdl {
             }
             case FUNCTION, PROCEDURE, ROUTINE ->
                     RolePrivileges.routine(new RoutineNames(ddl).get(type, object));
-            default -> throw SqlException.unsupported("GRANT ON " + type.words());
+            default -> throw SqlException.unsupported("GRANT ON " + type.keywords());
         };
     }
 
@@ -168,7 +168,7 @@ final class GrantDdl {
                     "invalid privilege type "
                             + name.toUpperCase(Locale.ROOT)
                             + " for "
-                            + type.words().toLowerCase(Locale.ROOT));
+                            + type.keywords().toLowerCase(Locale.ROOT));
         }
         return String.valueOf(named.letter());
     }

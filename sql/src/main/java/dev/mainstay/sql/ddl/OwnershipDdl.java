@@ -123,7 +123,7 @@ final class OwnershipDdl {
         }
         if (written == null) {
             throw SqlException.unsupported(
-                    "ALTER " + statement.objectType().words() + " … OWNER TO");
+                    "ALTER " + statement.objectType().keywords() + " … OWNER TO");
         }
         var type = new TypeDdl(ddl).get(written.names());
         if (type != null) {

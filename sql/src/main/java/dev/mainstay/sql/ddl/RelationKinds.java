@@ -33,7 +33,7 @@ final class RelationKinds {
             case MATVIEW -> "a materialized view";
             case TYPE -> "a composite type";
             case FOREIGN_TABLE -> "a foreign table";
-            default -> "a " + type.words().toLowerCase(java.util.Locale.ROOT);
+            default -> "a " + type.keywords().toLowerCase(java.util.Locale.ROOT);
         };
     }
 }

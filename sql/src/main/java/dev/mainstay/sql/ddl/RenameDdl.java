@@ -57,7 +57,7 @@ final class RenameDdl {
             case TABLE, VIEW, MATVIEW, SEQUENCE, INDEX, FOREIGN_TABLE -> relation(statement);
             default ->
                     throw SqlException.unsupported(
-                            "ALTER " + statement.renameType().words() + " … RENAME");
+                            "ALTER " + statement.renameType().keywords() + " … RENAME");
         }
     }
 
@@ -371,7 +371,7 @@ final class RenameDdl {
         }
         if (statement.relation() == null) {
             throw SqlException.unsupported(
-                    "ALTER " + statement.objectType().words() + " … SET SCHEMA");
+                    "ALTER " + statement.objectType().keywords() + " … SET SCHEMA");
         }
         var found = find(statement.relation(), statement.missingOk());
         if (found != null) {

@@ -60,7 +60,7 @@ final class RoutineNames {
     }
 
     private static String kind(ObjectType type) {
-        return type.words().toLowerCase(Locale.ROOT);
+        return type.keywords().toLowerCase(Locale.ROOT);
     }
 
     private List<Integer> types(List<@Nullable TypeName> written) {

@@ -27,7 +27,7 @@ final class RoutineTextRewrite {
                     text == null
                             ? null
                             : new Analyzer(ddl.analyzer())
-                                    .reread(text, null, DdlExpressionKind.DEFAULT, 0, -1));
+                                    .readForDeparse(text, null, DdlExpressionKind.DEFAULT, 0, -1));
         }
         body = routine.isStandard() ? new StandardBody(ddl, routine).read() : List.of();
     }

@@ -154,7 +154,7 @@ final class StoredSqlRewrite {
     }
 
     private Expr read(String text, Relation relation, DdlExpressionKind kind) {
-        return analyzer().reread(text, relation, kind, 0, -1);
+        return analyzer().readForDeparse(text, relation, kind, 0, -1);
     }
 
     /// Stores the SQL with the new names.

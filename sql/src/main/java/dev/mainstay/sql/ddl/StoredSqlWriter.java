@@ -174,7 +174,7 @@ final class StoredSqlWriter {
 
     /// Analyzes stored SQL again, against a relation with columns of the same names.
     Stored reanalyze(String text, Relation relation, DdlExpressionKind kind) {
-        var expression = new Analyzer(ddl.analyzer()).reread(text, relation, kind, 0, -1);
+        var expression = new Analyzer(ddl.analyzer()).readForDeparse(text, relation, kind, 0, -1);
         return new Stored(text, expression, ddl.view());
     }
 

@@ -92,7 +92,7 @@ final class ViewDdl {
     }
 
     private static void checkOption(@Nullable String value, Query query) {
-        var obstacle = value == null ? null : Analyzer.obstacleToWriting(query);
+        var obstacle = value == null ? null : Analyzer.whyNotUpdatable(query);
         if (obstacle != null) {
             throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED,

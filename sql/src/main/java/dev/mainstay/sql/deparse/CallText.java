@@ -16,7 +16,7 @@ final class CallText {
         var procedure = ProcedureCatalog.get(out.catalog(), call.function());
         var arguments = call.arguments();
         if (call.form() == Expr.Form.SQL_SYNTAX
-                && SpecialText.write(out, call, procedure, arguments)) {
+                && SpecialFormText.write(out, call, procedure, arguments)) {
             return;
         }
         out.add(out.names.objects().procedure(procedure)).add("(");
@@ -59,19 +59,19 @@ final class CallText {
             SqlWriter out, Procedure procedure, int parameter, Expr argument) {
         int first = procedure.argumentTypes().size() - procedure.defaults().size();
         return parameter >= first
-                && CastText.withoutImplicit(argument) instanceof Expr.Const constant
+                && CastNode.withoutImplicit(argument) instanceof Expr.Const constant
                 && text(out, constant).equals(procedure.defaults().get(parameter - first));
     }
 
     private static String text(SqlWriter out, Expr expression) {
-        return out.aside(() -> ExpressionText.write(out, expression, false));
+        return out.capture(() -> ExpressionText.write(out, expression, false));
     }
 
     static void aggregate(SqlWriter out, Expr.AggregateCall call) {
         var procedure = ProcedureCatalog.get(out.catalog(), call.function());
         out.add(out.names.objects().procedure(procedure))
                 .add(call.isDistinct() ? "(DISTINCT " : "(");
-        if (OrderedSetText.isOne(procedure.oid())) {
+        if (OrderedSetAggregates.contains(procedure.oid())) {
             out.expressions(call.direct(), true);
             out.add(") WITHIN GROUP (ORDER BY ");
             ClauseText.orderBy(out, call.order());
@@ -97,8 +97,8 @@ final class CallText {
         for (var key : call.order()) {
             var expression = key.expression();
             for (var argument : call.arguments()) {
-                if (CastText.of(argument) != null
-                        && text(out, CastText.withoutImplicit(argument))
+                if (CastNode.of(argument) != null
+                        && text(out, CastNode.withoutImplicit(argument))
                                 .equals(text(out, expression))) {
                     expression = argument;
                 }

@@ -38,7 +38,7 @@ final class ClauseText {
                         expression instanceof Expr.FunctionCall
                                 || expression instanceof Expr.AggregateCall
                                 || expression instanceof Expr.WindowCall;
-                boolean isWrapped = out.layout.isSparing() || isCall;
+                boolean isWrapped = out.style.isPretty() || isCall;
                 out.add(isWrapped ? "(" : "");
                 ExpressionText.write(out, expression, true);
                 out.add(isWrapped ? ")" : "");

@@ -47,7 +47,7 @@ final class ColumnAliases {
             names.add(new @Nullable String[order.width(entry)]);
             taken.add(Set.of());
         }
-        areMergedUnique = query.range.stream().anyMatch(ColumnAliases::isDangerous);
+        areMergedUnique = query.range.stream().anyMatch(ColumnAliases::hasComputedMergedColumn);
         for (var item : query.from) {
             chooseMerged(item, Set.of());
         }
@@ -80,7 +80,7 @@ final class ColumnAliases {
         return list;
     }
 
-    private static boolean isDangerous(RangeEntry entry) {
+    private static boolean hasComputedMergedColumn(RangeEntry entry) {
         if (entry instanceof RangeEntry.Join join) {
             for (int i = 0; i < join.mergedColumns(); i++) {
                 if (!(join.expressions().get(i) instanceof Expr.Var)) {
@@ -128,7 +128,7 @@ final class ColumnAliases {
         var found = new ArrayList<Expr.Var>();
         if (comparison instanceof Expr.OperatorCall call) {
             for (var argument : call.arguments()) {
-                if (CastText.withoutImplicit(argument) instanceof Expr.Var variable) {
+                if (CastNode.withoutImplicit(argument) instanceof Expr.Var variable) {
                     found.add(variable);
                 }
             }

@@ -10,13 +10,13 @@ final class CteText {
 
     static void write(SqlWriter out, Query query) {
         out.indent(SqlWriter.CLAUSE);
-        out.add(out.layout.isIndented() ? " " : "");
+        out.add(out.style.isIndented() ? " " : "");
         out.add(query.isRecursive ? "WITH RECURSIVE " : "WITH ");
         for (int i = 0; i < query.ctes.size(); i++) {
             out.add(i == 0 ? "" : ", ");
             table(out, query.ctes.get(i));
         }
-        if (out.layout.isIndented()) {
+        if (out.style.isIndented()) {
             out.clause("", -SqlWriter.CLAUSE, 0, 0);
         } else {
             out.add(" ");
@@ -41,7 +41,7 @@ final class CteText {
     }
 
     private static void line(SqlWriter out) {
-        if (out.layout.isIndented()) {
+        if (out.style.isIndented()) {
             out.clause("", 0, 0, 0);
         }
     }

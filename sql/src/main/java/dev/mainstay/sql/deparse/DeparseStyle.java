@@ -2,11 +2,11 @@ package dev.mainstay.sql.deparse;
 
 /// The formatting options of deparsed text.
 ///
-/// @param isSparing whether to omit needless parentheses, like PostgreSQL's `pretty`
+/// @param isPretty whether to omit needless parentheses, like PostgreSQL's `pretty`
 /// @param isIndented whether clauses get lines of their own
 /// @param width the length at which a list of columns wraps; 0 wraps after each column, -1 never
 /// @param isExact whether ARRAY and ROW get a cast, so that they are read back with the same type
-public record DeparseStyle(boolean isSparing, boolean isIndented, int width, boolean isExact) {
+public record DeparseStyle(boolean isPretty, boolean isIndented, int width, boolean isExact) {
 
     /// One line, as `pg_get_indexdef` writes expressions.
     public static final DeparseStyle FLAT = new DeparseStyle(false, false, 0, false);

@@ -17,17 +17,17 @@ public final class Deparser {
 
     private final CurrentNames names;
     private final Formats formats;
-    private final DeparseStyle layout;
+    private final DeparseStyle style;
 
     /// Returns a deparser for the body of a function, which writes parameters by name.
     public Deparser ofFunction(Routine routine) {
-        return new Deparser(names.ofFunction(routine), formats, layout);
+        return new Deparser(names.ofFunction(routine), formats, style);
     }
 
-    private Deparser(CurrentNames names, Formats formats, DeparseStyle layout) {
+    private Deparser(CurrentNames names, Formats formats, DeparseStyle style) {
         this.names = names;
         this.formats = formats;
-        this.layout = layout;
+        this.style = style;
     }
 
     /// Returns a deparser for SQL that the catalog stores. Its names do not depend on the search
@@ -49,16 +49,16 @@ public final class Deparser {
                 catalog, Formats.DEFAULT, isPretty ? DeparseStyle.PRETTY : DeparseStyle.PLAIN);
     }
 
-    public static Deparser forUsers(CatalogView catalog, Formats formats, DeparseStyle layout) {
+    public static Deparser forUsers(CatalogView catalog, Formats formats, DeparseStyle style) {
         var names = new CurrentNames(new ObjectNameText(catalog, false), catalog);
-        return new Deparser(names, formats, layout);
+        return new Deparser(names, formats, style);
     }
 
     /// Deparses an expression over the columns of `relation`, which is range table entry 1.
     public String expression(Expr expression, @Nullable Relation relation) {
         return guarded(() -> {
             var own = names.with(relation);
-            var writer = new SqlWriter(own, formats, layout);
+            var writer = new SqlWriter(own, formats, style);
             if (relation != null) {
                 writer.enter(DeparseLevel.of(own, relation));
             }
@@ -70,7 +70,7 @@ public final class Deparser {
     /// Deparses the WHEN condition of a trigger.
     public String triggerCondition(Expr expression, Relation table) {
         return guarded(() -> {
-            var writer = new SqlWriter(names, formats, layout);
+            var writer = new SqlWriter(names, formats, style);
             writer.enterTrigger(DeparseLevel.ofTrigger(names, table));
             ExpressionText.write(writer, expression, false);
             return writer.text();
@@ -90,7 +90,7 @@ public final class Deparser {
     /// @param columns the names for the result columns; empty to keep the query's own
     public String query(Query query, List<String> columns) {
         return guarded(() -> {
-            var writer = new SqlWriter(names, formats, layout);
+            var writer = new SqlWriter(names, formats, style);
             // PostgreSQL's views have two hidden tables of these names.
             writer.reserve(List.of("old", "new"));
             var names = columns.isEmpty() ? QueryText.names(query) : columns;
@@ -102,7 +102,7 @@ public final class Deparser {
     /// Deparses a SELECT in the body of a function.
     public String statement(Query query) {
         return guarded(() -> {
-            var writer = new SqlWriter(names, formats, layout);
+            var writer = new SqlWriter(names, formats, style);
             QueryText.write(writer, query, QueryText.names(query), false);
             return writer.text();
         });

@@ -17,7 +17,7 @@ final class ExpressionText {
     private ExpressionText() {}
 
     static void write(SqlWriter out, Expr expression, boolean showsImplicit) {
-        var cast = CastText.of(expression);
+        var cast = CastNode.of(expression);
         if (cast != null) {
             cast(out, expression, cast, showsImplicit);
         } else {
@@ -54,7 +54,7 @@ final class ExpressionText {
             }
             case Expr.Row e -> {
                 row(out, presentFields(out, e));
-                if (e.type() != Oids.RECORD && (showsImplicit || out.layout.isExact())) {
+                if (e.type() != Oids.RECORD && (showsImplicit || out.style.isExact())) {
                     out.add("::" + out.names.type(e.type(), -1));
                 }
             }
@@ -84,7 +84,7 @@ final class ExpressionText {
     }
 
     private static void collate(SqlWriter out, Expr.Collate collate) {
-        boolean isWrapped = !out.layout.isSparing();
+        boolean isWrapped = !out.style.isPretty();
         out.add(isWrapped ? "(" : "");
         operand(out, collate.argument(), true, collate);
         out.add(" COLLATE " + SqlQuoting.quote(collate.collation()));
@@ -103,7 +103,7 @@ final class ExpressionText {
     /// Writes an operand, and adds parentheses if it needs them under `parent` and has none of its
     /// own.
     static void operand(SqlWriter out, Expr operand, boolean showsImplicit, Expr parent) {
-        boolean isWrapped = out.layout.isSparing() && !Parenthesization.isSimple(operand, parent);
+        boolean isWrapped = out.style.isPretty() && !Parenthesization.isSimple(operand, parent);
         out.add(isWrapped ? "(" : "");
         write(out, operand, showsImplicit);
         out.add(isWrapped ? ")" : "");
@@ -147,7 +147,7 @@ final class ExpressionText {
         }
     }
 
-    private static void cast(SqlWriter out, Expr expression, CastText cast, boolean showsImplicit) {
+    private static void cast(SqlWriter out, Expr expression, CastNode cast, boolean showsImplicit) {
         var argument = withoutLength(cast);
         if (cast.isImplicit() && !showsImplicit) {
             if (expression instanceof Expr.CoerceToDomain) {
@@ -167,7 +167,7 @@ final class ExpressionText {
             boolean isRow =
                     argument instanceof Expr.Row && !(expression instanceof Expr.CoerceToDomain);
             operand(out, argument, isRow, expression);
-            if (out.layout.isExact() && argument instanceof Expr.ArrayOf array) {
+            if (out.style.isExact() && argument instanceof Expr.ArrayOf array) {
                 // Otherwise the outer cast would be read as a cast of each element.
                 out.add("::" + out.names.type(array.type(), -1));
             }
@@ -178,8 +178,8 @@ final class ExpressionText {
 
     /// Returns the argument of a cast. For a length coercion, skips the cast to the same type below
     /// it.
-    private static Expr withoutLength(CastText cast) {
-        var inner = CastText.of(cast.argument());
+    private static Expr withoutLength(CastNode cast) {
+        var inner = CastNode.of(cast.argument());
         if (inner == null || cast.typmod() < 0) {
             return cast.argument();
         }
@@ -188,7 +188,7 @@ final class ExpressionText {
     }
 
     private static void choice(SqlWriter out, Expr.Case choice) {
-        boolean isIndented = out.layout.isIndented();
+        boolean isIndented = out.style.isIndented();
         out.clause("CASE", 0, SqlWriter.PART, 0);
         if (choice.operand() != null) {
             out.add(" ");
@@ -222,7 +222,7 @@ final class ExpressionText {
         return choice.operand() != null
                         && condition instanceof Expr.OperatorCall call
                         && call.arguments().size() == 2
-                        && CastText.withoutImplicit(call.arguments().getFirst())
+                        && CastNode.withoutImplicit(call.arguments().getFirst())
                                 instanceof Expr.CaseValue
                 ? call.arguments().getLast()
                 : condition;

@@ -61,7 +61,7 @@ final class FromText {
                 }
                 case RangeEntry.Function e -> functions(e);
                 case RangeEntry.Values e -> {
-                    out.add(out.layout.isIndented() ? "( " : "(");
+                    out.add(out.style.isIndented() ? "( " : "(");
                     QueryText.values(out, e.rows());
                     out.add(")");
                 }
@@ -153,7 +153,7 @@ final class FromText {
     private void call(Expr expression) {
         boolean isCall =
                 switch (expression) {
-                    case Expr.FunctionCall _ -> CastText.of(expression) == null;
+                    case Expr.FunctionCall _ -> CastNode.of(expression) == null;
                     case Expr.Coalesce _, Expr.MinMax _, Expr.SqlValue _ -> true;
                     case Expr.OperatorCall e -> e.kind() == OperatorForm.NULLIF;
                     default -> false;
@@ -177,14 +177,14 @@ final class FromText {
     private void join(FromItem.Join join) {
         var entry = join.entry() == 0 ? null : (RangeEntry.Join) level.entry(join.entry());
         boolean isNamed = entry != null && !DeparseLevel.isUnnamed(entry);
-        boolean isWrapped = !out.layout.isSparing() || isNamed;
+        boolean isWrapped = !out.style.isPretty() || isNamed;
         out.add(isWrapped ? "(" : "");
         if (isNamed) {
             level.openJoins.add(join.entry());
         }
         item(join.left());
         out.clause(word(join), -SqlWriter.CLAUSE, SqlWriter.CLAUSE, SqlWriter.PART);
-        boolean isRightWrapped = out.layout.isSparing() && isPlainJoin(join.right());
+        boolean isRightWrapped = out.style.isPretty() && isPlainJoin(join.right());
         out.add(isRightWrapped ? "(" : "");
         item(join.right());
         out.add(isRightWrapped ? ")" : "");

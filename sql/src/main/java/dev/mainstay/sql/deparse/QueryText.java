@@ -102,7 +102,7 @@ final class QueryText {
     }
 
     private void select() {
-        if (out.layout.isIndented()) {
+        if (out.style.isIndented()) {
             out.indent(SqlWriter.CLAUSE);
             out.add(" ");
         }
@@ -243,7 +243,7 @@ final class QueryText {
             return null;
         }
         for (int i = 0; i < arm.targets.size(); i++) {
-            if (!(CastText.withoutImplicit(arm.targets.get(i).expression())
+            if (!(CastNode.withoutImplicit(arm.targets.get(i).expression())
                             instanceof Expr.Var column)
                     || column.attribute() != i + 1) {
                 return null;
@@ -298,7 +298,7 @@ final class QueryText {
         operation(node.left(), isSeen);
         if (isWrapped) {
             out.clause(") ", -SqlWriter.CLAUSE, 0, 0);
-        } else if (out.layout.isIndented()) {
+        } else if (out.style.isIndented()) {
             out.clause("", 0, 0, 0);
         } else {
             out.add(" ");

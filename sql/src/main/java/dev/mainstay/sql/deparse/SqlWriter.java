@@ -21,7 +21,7 @@ final class SqlWriter {
 
     final CurrentNames names;
     final Formats formats;
-    final DeparseStyle layout;
+    final DeparseStyle style;
 
     private StringBuilder out = new StringBuilder();
     private int indent;
@@ -31,10 +31,10 @@ final class SqlWriter {
     /// Whether columns are qualified with their table's name.
     private boolean isPrefixing;
 
-    SqlWriter(CurrentNames names, Formats formats, DeparseStyle layout) {
+    SqlWriter(CurrentNames names, Formats formats, DeparseStyle style) {
         this.names = names;
         this.formats = formats;
-        this.layout = layout;
+        this.style = style;
     }
 
     String text() {
@@ -62,11 +62,11 @@ final class SqlWriter {
 
     /// Writes an opening parenthesis, except in the pretty style.
     void open() {
-        add(layout.isSparing() ? "" : "(");
+        add(style.isPretty() ? "" : "(");
     }
 
     void close() {
-        add(layout.isSparing() ? "" : ")");
+        add(style.isPretty() ? "" : ")");
     }
 
     /// Begins a clause, on a new line if the style is indented.
@@ -74,7 +74,7 @@ final class SqlWriter {
     /// @param before,after the change of indentation before and after the keyword
     /// @param more extra blanks for this line only
     void clause(String word, int before, int after, int more) {
-        if (!layout.isIndented()) {
+        if (!style.isIndented()) {
             add(word);
             return;
         }
@@ -94,7 +94,7 @@ final class SqlWriter {
     }
 
     void indent(int change) {
-        if (layout.isIndented()) {
+        if (style.isIndented()) {
             indent += change;
         }
     }
@@ -118,12 +118,12 @@ final class SqlWriter {
         var item = out;
         out = outer;
         boolean startsLine = !item.isEmpty() && item.charAt(0) == '\n';
-        if (layout.isIndented() && layout.width() >= 0) {
+        if (style.isIndented() && style.width() >= 0) {
             if (startsLine) {
                 trim();
             } else if (canBreak) {
                 int line = out.length() - (out.lastIndexOf("\n") + 1);
-                if (isBroken || line + item.length() > layout.width()) {
+                if (isBroken || line + item.length() > style.width()) {
                     clause("", PART);
                 }
             }
@@ -133,7 +133,7 @@ final class SqlWriter {
     }
 
     /// Returns the text that `work` writes, without adding it to the output.
-    String aside(Runnable work) {
+    String capture(Runnable work) {
         var outer = out;
         int outerIndent = indent;
         out = new StringBuilder();

@@ -9,7 +9,7 @@
 /// **Queries:** [QueryText], [CteText], [FromText], [GroupText], [ClauseText], [WindowText].
 ///
 /// **Expressions:** [ExpressionText], [ColumnText], [LiteralText], [OperatorText], [CallText],
-/// [SpecialText], [OrderedSetText], [CastText], [SubLinkText], [Parenthesization].
+/// [SpecialFormText], [OrderedSetAggregates], [CastNode], [SubLinkText], [Parenthesization].
 ///
 /// **Names:** [DeparseLevel], [ColumnAliases], [ColumnOrder], [FieldNames], [CurrentNames],
 /// [ObjectNameText], [ObjectDescriptions].

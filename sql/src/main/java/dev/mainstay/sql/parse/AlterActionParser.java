@@ -111,7 +111,7 @@ final class AlterActionParser {
 
     private static AlterTableCmd add(Tokens t) {
         t.skip();
-        if (ConstraintParser.isTables(t)) {
+        if (ConstraintParser.isTableConstraint(t)) {
             return new AddConstraint(ConstraintParser.ofTable(t));
         }
         t.accept(COLUMN);

@@ -101,7 +101,7 @@ final class AlterParser {
             return new AlterObjectSchemaStmt(kind, null, object, NameParser.column(t), ifExists);
         }
         if (t.is(DEPENDS) || t.is(NO, DEPENDS)) {
-            return UnsupportedParser.rest(t, "ALTER " + kind.words());
+            return UnsupportedParser.rest(t, "ALTER " + kind.keywords());
         }
         return null;
     }

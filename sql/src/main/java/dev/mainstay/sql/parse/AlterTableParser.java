@@ -25,7 +25,7 @@ final class AlterTableParser {
         var from = t.index();
         if (t.is(ALL, IN)) {
             t.rewind(from);
-            return UnsupportedParser.rest(t, "ALTER " + kind.words());
+            return UnsupportedParser.rest(t, "ALTER " + kind.keywords());
         }
         var ifExists = NameParser.ifExists(t);
         var isTable = kind == ObjectType.TABLE || kind == ObjectType.FOREIGN_TABLE;
@@ -41,7 +41,7 @@ final class AlterTableParser {
             return new AlterSeqStmt(relation, DefinitionParser.sequence(t), ifExists);
         }
         if (t.is(DEPENDS) || t.is(NO, DEPENDS)) {
-            return UnsupportedParser.rest(t, "ALTER " + kind.words());
+            return UnsupportedParser.rest(t, "ALTER " + kind.keywords());
         }
         var actions = new ArrayList<AlterTableCmd>();
         if (t.is(ATTACH) || t.is(DETACH)) {

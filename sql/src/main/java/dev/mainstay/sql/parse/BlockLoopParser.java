@@ -59,7 +59,7 @@ final class BlockLoopParser {
         t.expect(IN);
         t.expect(ARRAY);
         var array = text.untilWord(LOOP);
-        return new BlockStep.Elements(label, targets, slice, array, body(label), line);
+        return new BlockStep.ForEach(label, targets, slice, array, body(label), line);
     }
 
     private BlockStep each(@Nullable String label, int line) {
@@ -68,7 +68,7 @@ final class BlockLoopParser {
         t.expect(IN);
         if (t.accept(EXECUTE)) {
             var dynamic = steps.dynamic(LOOP);
-            return new BlockStep.Each(label, targets, null, dynamic, body(label), line);
+            return new BlockStep.ForQuery(label, targets, null, dynamic, body(label), line);
         }
         if (!text.comesBefore(DOT_DOT, LOOP)) {
             boolean isQuery =
@@ -83,18 +83,18 @@ final class BlockLoopParser {
             if (!isQuery) {
                 var cursor = text.name();
                 var arguments = new BlockCursorParser(text, steps).arguments();
-                return new BlockStep.EachOfCursor(
+                return new BlockStep.ForCursor(
                         label, targets, cursor, arguments, body(label), line);
             }
             var query = text.untilWord(LOOP);
-            return new BlockStep.Each(label, targets, query, null, body(label), line);
+            return new BlockStep.ForQuery(label, targets, query, null, body(label), line);
         }
         boolean isReverse = text.acceptWord("reverse");
         var from = text.until(DOT_DOT);
         t.expect(DOT_DOT);
         var to = text.untilWord("by", LOOP);
         var step = text.acceptWord("by") ? text.untilWord(LOOP) : null;
-        return new BlockStep.Count(
+        return new BlockStep.ForInteger(
                 label, targets.getFirst(), isReverse, from, to, step, body(label), line);
     }
 }

@@ -3,9 +3,9 @@ package dev.mainstay.sql.parse;
 import static dev.mainstay.sql.parse.Token.*;
 
 import dev.mainstay.sql.ast.BlockStep.Block;
-import dev.mainstay.sql.ast.BlockStep.Conflict;
 import dev.mainstay.sql.ast.BlockStep.Declaration;
 import dev.mainstay.sql.ast.BlockStep.Handler;
+import dev.mainstay.sql.ast.BlockStep.VariableConflict;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.error.SqlException;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ final class BlockParser {
     private final Tokens t;
     private final BlockTokens text;
     private final BlockStepParser steps;
-    private Conflict conflict = Conflict.ERROR;
+    private VariableConflict conflict = VariableConflict.ERROR;
 
     private BlockParser(Tokens t, String text) {
         this.t = t;
@@ -47,9 +47,9 @@ final class BlockParser {
         var option = t.take();
         conflict =
                 switch (option + " " + t.take()) {
-                    case "variable_conflict error" -> Conflict.ERROR;
-                    case "variable_conflict use_variable" -> Conflict.VARIABLE;
-                    case "variable_conflict use_column" -> Conflict.COLUMN;
+                    case "variable_conflict error" -> VariableConflict.ERROR;
+                    case "variable_conflict use_variable" -> VariableConflict.VARIABLE;
+                    case "variable_conflict use_column" -> VariableConflict.COLUMN;
                     case "option dump", "print_strict_params off" -> conflict;
                     default ->
                             throw SqlException.unsupported("#" + option + " in PL/pgSQL")

@@ -81,7 +81,7 @@ final class BlockStepParser {
         }
         if (t.is(NULL, SEMICOLON)) {
             t.skip();
-            return new BlockStep.Nothing(line);
+            return new BlockStep.NullStatement(line);
         }
         return t.accept(IF) ? branches(line) : t.is(CASE) ? choice(line) : word(line);
     }
@@ -131,7 +131,7 @@ final class BlockStepParser {
         if (!t.is(SEMICOLON)) {
             throw SqlException.unsupported("AND CHAIN in PL/pgSQL").at(t.location() + 1);
         }
-        return new BlockStep.End(isCommit, line);
+        return new BlockStep.EndTransaction(isCommit, line);
     }
 
     private BlockStep branches(int line) {
@@ -162,7 +162,7 @@ final class BlockStepParser {
         var otherwise = t.accept(ELSE) ? list() : null;
         t.expect(END);
         t.expect(CASE);
-        return new BlockStep.Choice(operand, branches, otherwise, line);
+        return new BlockStep.Case(operand, branches, otherwise, line);
     }
 
     /// Parses `text USING a, b`, starting at the text.
@@ -231,11 +231,11 @@ final class BlockStepParser {
     }
 
     private BlockStep leave(int line) {
-        boolean isNext = text.isWord("continue");
+        boolean isContinue = text.isWord("continue");
         t.skip();
         var label = t.is(SEMICOLON) || t.is(WHEN) ? null : text.name();
         var condition = t.accept(WHEN) ? text.until() : null;
-        return new BlockStep.Leave(isNext, label, condition, line);
+        return new BlockStep.Exit(isContinue, label, condition, line);
     }
 
     private BlockStep diagnose(int line) {
@@ -253,7 +253,7 @@ final class BlockStepParser {
             }
             items.add(new Option(target, text.name()));
         } while (t.accept(COMMA));
-        return new BlockStep.Diagnose(isStacked, items, line);
+        return new BlockStep.GetDiagnostics(isStacked, items, line);
     }
 
     private BlockStep raise(int line) {

@@ -30,7 +30,7 @@ final class ConstraintParser {
     private ConstraintParser() {}
 
     /// Returns true if a table constraint begins at the current token.
-    static boolean isTables(Tokens t) {
+    static boolean isTableConstraint(Tokens t) {
         return switch (t.peek()) {
             case CONSTRAINT, CHECK, UNIQUE, PRIMARY, FOREIGN -> true;
             case EXCLUDE -> t.peek(1) == LPAREN || t.peek(1) == USING;

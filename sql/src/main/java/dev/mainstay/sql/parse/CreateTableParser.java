@@ -74,7 +74,7 @@ final class CreateTableParser {
             return elements;
         }
         do {
-            if (ConstraintParser.isTables(t)) {
+            if (ConstraintParser.isTableConstraint(t)) {
                 elements.add(ConstraintParser.ofTable(t));
             } else if (!isTyped && t.is(LIKE)) {
                 elements.add(like(t));

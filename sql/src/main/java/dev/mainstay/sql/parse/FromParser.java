@@ -168,7 +168,7 @@ final class FromParser {
         if (SelectParser.isStart(t.peek(1))) {
             return subquery(t, false, SelectParser.inParentheses(t), location);
         }
-        if (t.peek(1) != LPAREN || !SelectParser.isBehindParentheses(t)) {
+        if (t.peek(1) != LPAREN || !SelectParser.isQueryAfterParentheses(t)) {
             return joined(t);
         }
         return isQuery(t) ? subquery(t, false, SelectParser.inParentheses(t), location) : joined(t);

@@ -16,7 +16,7 @@ final class Lexer {
     private static final byte[] CLASSES = new byte[128];
 
     /// The maximum length of an identifier, in bytes.
-    private static final int LONGEST_NAME = 63;
+    private static final int MAX_NAME_BYTES = 63;
 
     static {
         mark("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_", LETTER);
@@ -74,7 +74,7 @@ final class Lexer {
         }
         var c = text.charAt(at);
         if (is(c, LETTER)) {
-            if (!isPrefixOfString(c)) {
+            if (!scanPrefixedString(c)) {
                 word();
             }
         } else if (is(c, DIGIT) || (c == '.' && is(peek(1), DIGIT))) {
@@ -98,7 +98,7 @@ final class Lexer {
     }
 
     /// Scans `E'…'`, `B'…'`, `X'…'`, `N'…'`, `U&'…'` or `U&"…"`. Returns false if none begins here.
-    private boolean isPrefixOfString(char c) {
+    private boolean scanPrefixedString(char c) {
         var next = peek(1);
         if (next == '\'') {
             switch (c) {
@@ -139,7 +139,7 @@ final class Lexer {
         if (value.isEmpty()) {
             throw strings.error("zero-length delimited identifier", start, strings.end());
         }
-        add(Token.IDENT, start, strings.end(), cut(value));
+        add(Token.IDENT, start, strings.end(), truncate(value));
     }
 
     private void unicode(boolean isName) {
@@ -161,7 +161,7 @@ final class Lexer {
             end = strings.end();
         }
         var value = strings.decodeUnicode(raw, start + 3, escape);
-        add(isName ? Token.IDENT : Token.SCONST, start, end, isName ? cut(value) : value);
+        add(isName ? Token.IDENT : Token.SCONST, start, end, isName ? truncate(value) : value);
     }
 
     private char escapeCharacter(int start) {
@@ -215,7 +215,7 @@ final class Lexer {
             return;
         }
         var word = text.substring(start, i);
-        add(Token.IDENT, start, i, cut(isPlain ? word : fold(word)));
+        add(Token.IDENT, start, i, truncate(isPlain ? word : fold(word)));
     }
 
     /// Only ASCII letters are folded, as PostgreSQL does in a multi-byte encoding.
@@ -229,15 +229,15 @@ final class Lexer {
         return new String(folded);
     }
 
-    private String cut(String name) {
-        if (name.length() * 3 <= LONGEST_NAME) {
+    private String truncate(String name) {
+        if (name.length() * 3 <= MAX_NAME_BYTES) {
             return name;
         }
         var bytes = name.getBytes(StandardCharsets.UTF_8);
-        if (bytes.length <= LONGEST_NAME) {
+        if (bytes.length <= MAX_NAME_BYTES) {
             return name;
         }
-        var size = LONGEST_NAME;
+        var size = MAX_NAME_BYTES;
         while ((bytes[size] & 0xC0) == 0x80) {
             size--;
         }
@@ -341,7 +341,7 @@ final class Lexer {
                     isNamed ? token.word() : text.substring(start, end));
             return;
         }
-        if (end - start > LONGEST_NAME) {
+        if (end - start > MAX_NAME_BYTES) {
             throw strings.error("operator too long", start, end);
         }
         var value = text.substring(start, end);

@@ -198,7 +198,7 @@ final class OperandParser {
         }
         t.enter();
         Expression first;
-        if (t.is(LPAREN) && SelectParser.isBehindParentheses(t)) {
+        if (t.is(LPAREN) && SelectParser.isQueryAfterParentheses(t)) {
             var location = t.location();
             var inner = parentheses(t);
             if (inner.select() != null && (t.is(RPAREN) || SelectParser.isContinued(t.peek()))) {

@@ -31,7 +31,7 @@ final class SelectParser {
     }
 
     /// Returns true if a query begins after the opening parentheses at the current token.
-    static boolean isBehindParentheses(Tokens t) {
+    static boolean isQueryAfterParentheses(Tokens t) {
         var i = t.index();
         while (t.kind(i) == LPAREN) {
             i++;
@@ -79,7 +79,7 @@ final class SelectParser {
     }
 
     /// Parses a query whose WITH clause, if any, is already parsed.
-    static SelectStmt withoutTables(Tokens t) {
+    static SelectStmt readAfterWith(Tokens t) {
         return follow(t, simple(t));
     }
 

@@ -125,7 +125,7 @@ final class StatementParser {
             case DELETE -> DmlParser.delete(t, with);
             case MERGE -> DmlParser.merge(t, with);
             case SELECT, VALUES, TABLE, LPAREN -> {
-                var query = SelectParser.withoutTables(t);
+                var query = SelectParser.readAfterWith(t);
                 yield with == null ? query : SelectOptionParser.add(query, with);
             }
             default -> throw t.syntaxError();
@@ -192,7 +192,7 @@ final class StatementParser {
             }
             default -> {}
         }
-        if (TriggerParser.isOne(t) && persistence == Persistence.PERMANENT) {
+        if (TriggerParser.isStart(t) && persistence == Persistence.PERMANENT) {
             return TriggerParser.create(t, isReplacing);
         }
         if (isPlain) {

@@ -17,9 +17,9 @@ final class Tokens {
 
     /// The maximum nesting depth of a statement, chosen so that all later recursive passes fit a
     /// thread's stack.
-    private static final int DEEPEST = 1500;
+    private static final int MAX_DEPTH = 1500;
 
-    private static final int BEYOND = 4;
+    private static final int EOF_PADDING = 4;
 
     /// Limits the initial capacity, because a long statement is often one large literal.
     private static final int FIRST_MAX = 10_000;
@@ -43,7 +43,7 @@ final class Tokens {
 
     Tokens(String text) {
         this.text = text;
-        var capacity = Math.min(text.length() / 5, FIRST_MAX) + 8 + BEYOND;
+        var capacity = Math.min(text.length() / 5, FIRST_MAX) + 8 + EOF_PADDING;
         kinds = new Token[capacity];
         starts = new int[capacity];
         ends = new int[capacity];
@@ -52,7 +52,7 @@ final class Tokens {
 
     void add(Token kind, int start, int end, String value) {
         Interrupts.check();
-        if (size + BEYOND >= kinds.length) {
+        if (size + EOF_PADDING >= kinds.length) {
             var capacity = kinds.length * 2;
             NodeHeap.OF_PROCESS.need((long) size * TREE_BYTES);
             kinds = Arrays.copyOf(kinds, capacity);
@@ -65,10 +65,10 @@ final class Tokens {
         ends[size] = end;
         values[size++] = value;
         if (kind == Token.EOF) {
-            Arrays.fill(kinds, size, size + BEYOND, Token.EOF);
-            Arrays.fill(starts, size, size + BEYOND, start);
-            Arrays.fill(ends, size, size + BEYOND, end);
-            Arrays.fill(values, size, size + BEYOND, "");
+            Arrays.fill(kinds, size, size + EOF_PADDING, Token.EOF);
+            Arrays.fill(starts, size, size + EOF_PADDING, start);
+            Arrays.fill(ends, size, size + EOF_PADDING, end);
+            Arrays.fill(values, size, size + EOF_PADDING, "");
         }
     }
 
@@ -238,7 +238,7 @@ final class Tokens {
     /// Enters a recursive rule, and checks the depth limit. [#leave] ends the rule.
     void enter() {
         Interrupts.check();
-        if (++depth > DEEPEST) {
+        if (++depth > MAX_DEPTH) {
             throw tooDeep();
         }
     }

@@ -15,7 +15,7 @@ final class TriggerParser {
 
     private TriggerParser() {}
 
-    static boolean isOne(Tokens t) {
+    static boolean isStart(Tokens t) {
         return t.is(TRIGGER) || t.is(CONSTRAINT, TRIGGER);
     }
 

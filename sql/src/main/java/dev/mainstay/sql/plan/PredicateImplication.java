@@ -32,7 +32,7 @@ final class PredicateImplication {
     }
 
     private static boolean follows(Expr condition, Expr known) {
-        if (ConditionEquality.areAlike(condition, known)) {
+        if (ConditionEquality.areEquivalent(condition, known)) {
             return true;
         }
         if (known instanceof Expr.Bool e && e.kind() == Expr.BoolKind.OR) {

@@ -81,7 +81,7 @@ final class ScanPlanner {
         boolean isBarrier = level.isBarrier(entry);
         for (var clause : filters) {
             if (PushedCondition.canPush(clause.expression)
-                    && (!isBarrier || SecurityBarriers.mayPass(clause.expression))) {
+                    && (!isBarrier || SecurityBarriers.isSafeBeforeBarrier(clause.expression))) {
                 pushed.put(clause, PushedCondition.of(clause.expression, entry));
             }
         }

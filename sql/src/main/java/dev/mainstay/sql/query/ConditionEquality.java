@@ -12,14 +12,14 @@ public final class ConditionEquality {
 
     /// Returns true if the conditions are equal, or differ only in the scale of the constants that
     /// they compare with: `> 0.0` equals `> 0.00`.
-    public static boolean areAlike(Expr one, Expr other) {
+    public static boolean areEquivalent(Expr one, Expr other) {
         if (one instanceof Expr.Bool left && other instanceof Expr.Bool right) {
             var these = left.arguments();
             var those = right.arguments();
             return left.kind() == right.kind()
                     && these.size() == those.size()
                     && IntStream.range(0, these.size())
-                            .allMatch(i -> areAlike(these.get(i), those.get(i)));
+                            .allMatch(i -> areEquivalent(these.get(i), those.get(i)));
         }
         return one.equals(other)
                 || (isComparison(one)

@@ -25,7 +25,7 @@ public final class SecurityBarriers {
     }
 
     /// Returns true if the condition is leakproof, and so may run on rows that the view hides.
-    public static boolean mayPass(Expr condition) {
+    public static boolean isSafeBeforeBarrier(Expr condition) {
         return !ExprTree.contains(
                 condition,
                 part -> !isLeakproof(part) && ExprTree.contains(part, SecurityBarriers::maySeeRow));
@@ -48,15 +48,15 @@ public final class SecurityBarriers {
     /// Combines a view's conditions with an outer condition into a list that is safe in any order
     /// of evaluation. A CASE guards whatever could leak; leakproof conditions also stay separate,
     /// so that indexes can use them.
-    public static List<Expr> behind(List<Expr> ofView, Expr condition) {
+    public static List<Expr> addBehindBarrier(List<Expr> ofView, Expr condition) {
         var all = new ArrayList<>(ofView);
-        if (ofView.isEmpty() || mayPass(condition)) {
+        if (ofView.isEmpty() || isSafeBeforeBarrier(condition)) {
             all.add(condition);
             return all;
         }
-        all.removeIf(part -> !mayPass(part));
+        all.removeIf(part -> !isSafeBeforeBarrier(part));
         if (condition instanceof Expr.Bool(var kind, var parts, _) && kind == Expr.BoolKind.AND) {
-            parts.stream().filter(SecurityBarriers::mayPass).forEach(all::add);
+            parts.stream().filter(SecurityBarriers::isSafeBeforeBarrier).forEach(all::add);
         }
         var shown =
                 ofView.size() == 1

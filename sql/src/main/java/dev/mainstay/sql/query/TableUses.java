@@ -37,15 +37,15 @@ public final class TableUses {
     private final List<TableUse> found = new ArrayList<>();
 
     /// Accepts the oids of `security_invoker` views.
-    private final IntPredicate isInvoked;
+    private final IntPredicate isSecurityInvoker;
 
-    private TableUses(IntPredicate isInvoked) {
-        this.isInvoked = isInvoked;
+    private TableUses(IntPredicate isSecurityInvoker) {
+        this.isSecurityInvoker = isSecurityInvoker;
     }
 
-    /// @param isInvoked tests whether the view with an oid has `security_invoker`
-    public static List<TableUse> of(Query query, IntPredicate isInvoked) {
-        var accesses = new TableUses(isInvoked);
+    /// @param isSecurityInvoker tests whether the view with an oid has `security_invoker`
+    public static List<TableUse> of(Query query, IntPredicate isSecurityInvoker) {
+        var accesses = new TableUses(isSecurityInvoker);
         accesses.visit(query, 0);
         return List.copyOf(accesses.found);
     }
@@ -82,7 +82,7 @@ public final class TableUses {
 
     /// Returns `asOwnerOf` for the relations below `view`: 0 if the view has `security_invoker`.
     private int through(int view, int asOwnerOf) {
-        return view == 0 ? asOwnerOf : isInvoked.test(view) ? 0 : view;
+        return view == 0 ? asOwnerOf : isSecurityInvoker.test(view) ? 0 : view;
     }
 
     private Level up(int count) {

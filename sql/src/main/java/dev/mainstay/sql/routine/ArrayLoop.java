@@ -63,7 +63,7 @@ final class ArrayLoop extends Loop {
             } else {
                 spread(frame, element);
             }
-            flow = round(frame);
+            flow = iterate(frame);
             hasRun = true;
             if (flow != null) {
                 break;

@@ -26,15 +26,15 @@ final class AssignStep extends RoutineStep {
         try {
             assignment.run(frame);
         } catch (SqlException e) {
-            throw explained(e);
+            throw addContext(e);
         }
         return ControlFlow.NEXT;
     }
 
     /// Rewrites an error's position or context to refer to the assignment, not only its expression.
-    private SqlException explained(SqlException error) {
+    private SqlException addContext(SqlException error) {
         int position = error.fields().position();
-        var value = assignment.formula().text();
+        var value = assignment.expression().text();
         if (position > 0 && value.equals(error.fields().query())) {
             return error.placedAt(position + text.length() - value.length(), text);
         }

@@ -91,12 +91,12 @@ final class AssignmentTarget {
     }
 
     /// Returns true if the target has a subscript or a nested field.
-    boolean isInside() {
+    boolean isNested() {
         return !steps.isEmpty();
     }
 
     /// Returns true if the target is a whole scalar variable.
-    boolean isPlain(Frame frame) {
+    boolean isScalar(Frame frame) {
         return isWhole() && !takesRow(frame);
     }
 
@@ -146,16 +146,16 @@ final class AssignmentTarget {
 
     private void setField(Frame frame, String name, @Nullable Object value, int type) {
         var row = row(frame);
-        int at = place(row, name);
+        int at = fieldIndex(row, name);
         @Nullable Object[] fields = row.fields().clone();
         int wanted = row.types().get(at).oid();
         int typmod = RowTypes.typmod(frame.catalog(), row, at);
-        fields[at] = frame.fit(value, type == 0 ? wanted : type, wanted, typmod);
+        fields[at] = frame.coerce(value, type == 0 ? wanted : type, wanted, typmod);
         var changed = new PgRecord(row.typeOid(), row.types(), fields);
         frame.set(slot, frame.checkDomain(changed, slot.type()));
     }
 
-    private int place(PgRecord row, String name) {
+    private int fieldIndex(PgRecord row, String name) {
         int at = row.names().indexOf(name);
         if (at < 0) {
             throw new SqlException(
@@ -194,7 +194,7 @@ final class AssignmentTarget {
             return;
         }
         var row = row(frame);
-        int at = place(row, field);
+        int at = fieldIndex(row, field);
         int type = row.types().get(at).oid();
         container = new Expr.Field(container, at + 1, type, -1, 0);
         setField(frame, field, stored(frame, seen, container, value), type);

@@ -15,11 +15,11 @@ final class BranchStep extends RoutineStep {
     record Branch(RoutineExpression condition, RoutineStep steps) {}
 
     /// The operand of CASE, and the record variable that holds it in the field `value`.
-    record Operand(VariableSlot slot, RoutineExpression formula) {
+    record Operand(VariableSlot slot, RoutineExpression expression) {
 
         void run(Frame frame) {
-            var value = formula.value(frame);
-            var type = frame.type(formula.type());
+            var value = expression.value(frame);
+            var type = frame.type(expression.type());
             frame.set(
                     slot,
                     RowTypes.record(

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class CallStack {
 
     /// One running routine.
-    interface Place {
+    interface Entry {
 
         /// Returns the routine's lines of an error context.
         ///
@@ -18,14 +18,14 @@ public final class CallStack {
         String where(boolean isInner);
     }
 
-    private final List<Place> places = new ArrayList<>();
+    private final List<Entry> entries = new ArrayList<>();
 
-    void enter(Place place) {
-        places.add(place);
+    void enter(Entry entry) {
+        entries.add(entry);
     }
 
     void leave() {
-        places.removeLast();
+        entries.removeLast();
     }
 
     /// Returns the context for an event in the innermost routine itself.
@@ -36,13 +36,13 @@ public final class CallStack {
     /// Returns the context for an event in a SQL statement of the innermost routine, or null if no
     /// routine runs.
     public @Nullable String ofStatement() {
-        return places.isEmpty() ? null : context(true);
+        return entries.isEmpty() ? null : context(true);
     }
 
     private String context(boolean isInStatement) {
         var lines = new StringJoiner("\n");
-        for (int i = places.size() - 1; i >= 0; i--) {
-            lines.add(places.get(i).where(isInStatement || i < places.size() - 1));
+        for (int i = entries.size() - 1; i >= 0; i--) {
+            lines.add(entries.get(i).where(isInStatement || i < entries.size() - 1));
         }
         return lines.toString();
     }

@@ -35,10 +35,10 @@ final class CallStep extends RoutineStep {
 
     @Override
     ControlFlow run(Frame frame) {
-        var answer = query.run(frame, false);
-        try (var rows = answer.rows()) {
+        var result = query.run(frame, false);
+        try (var rows = result.rows()) {
             var row = rows.next();
-            var columns = answer.columns();
+            var columns = result.columns();
             if (columns == null || row == null) {
                 return ControlFlow.NEXT;
             }
@@ -47,7 +47,7 @@ final class CallStep extends RoutineStep {
                 targets.get(i).set(frame, row[i], columns.get(i).type().oid());
             }
         } catch (SqlException e) {
-            throw query.explain(e);
+            throw query.addContext(e);
         }
         return ControlFlow.NEXT;
     }

@@ -11,7 +11,7 @@ final class CompileErrors {
     private CompileErrors() {}
 
     /// @param line the line on which the faulty statement begins, or 0 if it is unknown
-    static SqlException placed(SqlException error, String source, String name, int line) {
+    static SqlException locate(SqlException error, String source, String name, int line) {
         int position = error.fields().position();
         var piece = error.fields().query();
         if (position > 0 && piece == null) {

@@ -9,7 +9,7 @@ import java.util.List;
 /// @param parameterTypes the types of `$1`, `$2`, …
 /// @param outputs the variables of the OUT parameters
 /// @param slots the number of variables in all blocks
-/// @param formulas the number of expressions
+/// @param expressions the number of expressions
 record CompiledRoutine(
         String name,
         RoutineStep body,
@@ -17,4 +17,4 @@ record CompiledRoutine(
         List<Integer> parameterTypes,
         List<VariableSlot> outputs,
         int slots,
-        int formulas) {}
+        int expressions) {}

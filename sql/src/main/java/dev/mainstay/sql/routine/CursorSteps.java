@@ -3,7 +3,7 @@ package dev.mainstay.sql.routine;
 import dev.mainstay.sql.ast.SessionStmt.FetchDirection;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.routine.RoutineHost.Given;
+import dev.mainstay.sql.routine.RoutineHost.Bindings;
 import org.jspecify.annotations.Nullable;
 
 /// OPEN, FETCH, MOVE and CLOSE.
@@ -18,12 +18,12 @@ final class CursorSteps {
             RoutineCursors.Bound bound,
             RoutineCursors.Arguments arguments) {
         arguments.set(frame);
-        var given =
-                new Given(
+        var bindings =
+                new Bindings(
                         frame.code.parameterTypes(),
                         new RecordShapes(bound.names(), frame.values, false),
                         frame.values);
-        RoutineCursors.open(frame, variable, bound.query(), given, bound.isScroll());
+        RoutineCursors.open(frame, variable, bound.query(), bindings, bound.isScroll());
     }
 
     static final class Open extends RoutineStep {
@@ -31,14 +31,14 @@ final class CursorSteps {
         private final VariableSlot variable;
         private final RoutineCursors.@Nullable Bound bound;
         private final RoutineCursors.Arguments arguments;
-        private final RoutineQuery.@Nullable Computed computed;
+        private final RoutineQuery.@Nullable Dynamic computed;
         private final @Nullable Boolean isScroll;
 
         Open(
                 VariableSlot variable,
                 RoutineCursors.@Nullable Bound bound,
                 RoutineCursors.Arguments arguments,
-                RoutineQuery.@Nullable Computed computed,
+                RoutineQuery.@Nullable Dynamic computed,
                 @Nullable Boolean isScroll,
                 int line) {
             super(line);
@@ -60,7 +60,7 @@ final class CursorSteps {
                 open(frame, variable, bound, arguments);
             } else if (computed != null) {
                 var text = computed.text(frame);
-                RoutineCursors.open(frame, variable, text, computed.given(frame), isScroll);
+                RoutineCursors.open(frame, variable, text, computed.bindings(frame), isScroll);
             }
             return ControlFlow.NEXT;
         }
@@ -103,10 +103,10 @@ final class CursorSteps {
                         "relative or absolute cursor position is null");
             }
             var name = RoutineCursors.name(frame, variable);
-            var answer = RoutineCursors.fetch(frame, name, direction, wanted);
+            var result = RoutineCursors.fetch(frame, name, direction, wanted);
             long rows = 0;
-            try (var source = answer.rows()) {
-                var columns = answer.columns();
+            try (var source = result.rows()) {
+                var columns = result.columns();
                 var row = source.next();
                 if (into != null && columns != null) {
                     into.set(frame, columns, row);
@@ -143,7 +143,7 @@ final class CursorSteps {
     }
 
     /// FOR over a bound cursor.
-    static final class Each extends Loop {
+    static final class CursorLoop extends Loop {
 
         private final IntoTargets into;
         private final VariableSlot variable;
@@ -151,7 +151,7 @@ final class CursorSteps {
         private final RoutineCursors.Arguments arguments;
         private final VariableSlot found;
 
-        Each(
+        CursorLoop(
                 @Nullable String label,
                 IntoTargets into,
                 VariableSlot variable,
@@ -180,17 +180,17 @@ final class CursorSteps {
             boolean hasRun = false;
             ControlFlow flow = null;
             while (flow == null) {
-                var answer = RoutineCursors.fetch(frame, name, FetchDirection.FORWARD, 1);
-                var columns = answer.columns();
+                var result = RoutineCursors.fetch(frame, name, FetchDirection.FORWARD, 1);
+                var columns = result.columns();
                 @Nullable Object @Nullable [] row;
-                try (var rows = answer.rows()) {
+                try (var rows = result.rows()) {
                     row = rows.next();
                 }
                 if (row == null || columns == null) {
                     break;
                 }
                 into.set(frame, columns, row);
-                flow = round(frame);
+                flow = iterate(frame);
                 hasRun = true;
             }
             RoutineCursors.close(frame, name);

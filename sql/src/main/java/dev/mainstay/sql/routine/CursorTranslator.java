@@ -14,14 +14,14 @@ import java.util.Map;
 /// Translates cursor declarations and statements for [PlpgsqlTranslator].
 final class CursorTranslator {
 
-    private final VariableAllocator scopes;
+    private final VariableAllocator allocator;
     private final VariableSlot found;
 
     /// The bound cursors, by the numbers of their variables.
     private final Map<Integer, RoutineCursors.Bound> bound = new HashMap<>();
 
-    CursorTranslator(VariableAllocator scopes, VariableSlot found) {
-        this.scopes = scopes;
+    CursorTranslator(VariableAllocator allocator, VariableSlot found) {
+        this.allocator = allocator;
         this.found = found;
     }
 
@@ -34,9 +34,9 @@ final class CursorTranslator {
         for (var parameter : cursor.parameters()) {
             var type = parameter.type();
             if (type != null) {
-                var resolved = scopes.type(type, names);
+                var resolved = allocator.type(type, names);
                 parameters.add(
-                        scopes.slot(
+                        allocator.slot(
                                 inner,
                                 parameter.name(),
                                 resolved.type(),
@@ -45,15 +45,15 @@ final class CursorTranslator {
                                 false));
             }
         }
-        var slot = scopes.slot(names, name, Oids.REFCURSOR);
-        RoutineQuery.Written.of(cursor.query(), inner);
+        var slot = allocator.slot(names, name, Oids.REFCURSOR);
+        RoutineQuery.Static.of(cursor.query(), inner);
         bound.put(
                 slot.number(),
                 new RoutineCursors.Bound(parameters, cursor.query(), inner, cursor.isScroll()));
         var text = "'" + name.replace("'", "''") + "'";
         return new BlockExecution.Variable(
                 slot,
-                scopes.assignment(AssignmentTarget.of(slot, names), text, names),
+                allocator.assignment(AssignmentTarget.of(slot, names), text, names),
                 declaration.line());
     }
 
@@ -75,7 +75,7 @@ final class CursorTranslator {
                     new CursorSteps.Fetch(
                             variable(cursor, names),
                             direction,
-                            scopes.formula(count, names, Oids.INT4),
+                            allocator.expression(count, names, Oids.INT4),
                             into == null
                                     ? null
                                     : new IntoTargets(
@@ -97,7 +97,7 @@ final class CursorTranslator {
         var query = open.query();
         var dynamic = open.dynamic();
         if (query != null) {
-            RoutineQuery.Written.of(query, names);
+            RoutineQuery.Static.of(query, names);
             return new CursorSteps.Open(
                     slot,
                     new RoutineCursors.Bound(List.of(), query, names, open.isScroll()),
@@ -108,10 +108,10 @@ final class CursorTranslator {
         }
         if (dynamic != null) {
             var computed =
-                    new RoutineQuery.Computed(
-                            scopes.formula(dynamic.text(), names, Oids.TEXT),
+                    new RoutineQuery.Dynamic(
+                            allocator.expression(dynamic.text(), names, Oids.TEXT),
                             dynamic.arguments().stream()
-                                    .map(text -> scopes.formula(text, names))
+                                    .map(text -> allocator.expression(text, names))
                                     .toList());
             return new CursorSteps.Open(
                     slot,
@@ -165,7 +165,8 @@ final class CursorTranslator {
             var argument = written.get(i);
             var slot = parameter(cursor, parameters, argument.name(), i);
             assignments.add(
-                    scopes.assignment(AssignmentTarget.of(slot, names), argument.value(), names));
+                    allocator.assignment(
+                            AssignmentTarget.of(slot, names), argument.value(), names));
         }
         return new RoutineCursors.Arguments(assignments);
     }
@@ -186,14 +187,14 @@ final class CursorTranslator {
     }
 
     RoutineStep each(
-            BlockStep.EachOfCursor each, VariableSlot row, RoutineStep body, VariableScope names) {
+            BlockStep.ForCursor each, VariableSlot row, RoutineStep body, VariableScope names) {
         var slot = variable(each.cursor(), names);
         var known = bound.get(slot.number());
         if (known == null) {
             throw new SqlException(
                     SqlState.SYNTAX_ERROR, "cursor FOR loop must use a bound cursor variable");
         }
-        return new CursorSteps.Each(
+        return new CursorSteps.CursorLoop(
                 each.label(),
                 new IntoTargets(List.of(AssignmentTarget.of(row, names)), false),
                 slot,

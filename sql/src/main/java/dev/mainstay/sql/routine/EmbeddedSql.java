@@ -27,16 +27,16 @@ public final class EmbeddedSql {
         return statement;
     }
 
-    /// Returns the object cached by [#keep], or null if a `record` variable has other fields by
+    /// Returns the object cached by [#cache], or null if a `record` variable has other fields by
     /// now.
     public @Nullable Object prepared(@Nullable Object[] values) {
-        return prepared != null && RecordShapes.hold(shapes, values) ? prepared : null;
+        return prepared != null && RecordShapes.stillMatch(shapes, values) ? prepared : null;
     }
 
     /// Caches the prepared statement.
     ///
     /// @param variables the variables with which it was analyzed
-    public void keep(Object made, @Nullable VariableResolver variables) {
+    public void cache(Object made, @Nullable VariableResolver variables) {
         prepared = made;
         shapes = variables instanceof RecordShapes seen ? seen.used() : Map.of();
     }

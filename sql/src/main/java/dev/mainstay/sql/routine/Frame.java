@@ -21,7 +21,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// One invocation of a routine: the values of its variables, and its current statement.
-final class Frame implements AutoCloseable, CallStack.Place {
+final class Frame implements AutoCloseable, CallStack.Entry {
 
     final RoutineHost host;
     final CompiledRoutine code;
@@ -48,7 +48,7 @@ final class Frame implements AutoCloseable, CallStack.Place {
     private String place = "";
 
     /// The SQL that the current statement is running.
-    private @Nullable String asked;
+    private @Nullable String currentSql;
 
     private @Nullable Execution execution;
     private final Map<Conversion, Converter> converters = new HashMap<>();
@@ -63,7 +63,7 @@ final class Frame implements AutoCloseable, CallStack.Place {
         this.code = code;
         this.results = results;
         values = new @Nullable Object[code.slots()];
-        evaluators = new @Nullable Evaluator[code.formulas()];
+        evaluators = new @Nullable Evaluator[code.expressions()];
         step = code.body();
     }
 
@@ -84,17 +84,19 @@ final class Frame implements AutoCloseable, CallStack.Place {
     /// Records the current statement, for error contexts.
     void at(RoutineStep present) {
         step = present;
-        asked = null;
+        currentSql = null;
     }
 
     /// Records the SQL that the current statement runs, for error contexts.
-    void ask(String text) {
-        asked = text;
+    void setCurrentSql(String text) {
+        currentSql = text;
     }
 
     @Override
     public String where(boolean isInner) {
-        return isInner && asked != null ? "SQL statement \"" + asked + "\"\n" + where() : where();
+        return isInner && currentSql != null
+                ? "SQL statement \"" + currentSql + "\"\n" + where()
+                : where();
     }
 
     /// Records a position outside any statement.
@@ -143,17 +145,17 @@ final class Frame implements AutoCloseable, CallStack.Place {
 
     /// Coerces a value of type `type` to the variable's type, and stores it.
     void set(VariableSlot slot, @Nullable Object value, int type) {
-        set(slot, fit(value, type, slot.type(), slot.typmod()));
+        set(slot, coerce(value, type, slot.type(), slot.typmod()));
     }
 
     /// Coerces a value by an assignment cast, or else through text.
-    @Nullable Object fit(@Nullable Object value, int from, int to, int typmod) {
+    @Nullable Object coerce(@Nullable Object value, int from, int to, int typmod) {
         if (from == to && typmod < 0) {
             return value;
         }
         var row = RowTypes.of(catalog(), to);
         if (row != null && value instanceof PgRecord record) {
-            return fitRow(record, row, to);
+            return coerceRow(record, row, to);
         }
         return convert(value, new Conversion(from, to, typmod));
     }
@@ -182,16 +184,16 @@ final class Frame implements AutoCloseable, CallStack.Place {
     /// Coerces a row to `type`, whose fields are `wanted`. Every row that a routine puts into a
     /// variable or a result of a row type passes through here, so that its fields obey the declared
     /// type modifiers and domains.
-    PgRecord fitRow(PgRecord record, NamedTypes wanted, int type) {
+    PgRecord coerceRow(PgRecord record, NamedTypes wanted, int type) {
         int base = RowTypes.base(catalog(), type);
         boolean fits = record.typeOid() == base && base != Oids.RECORD;
-        var fitted = fits ? record : new PgRecord(base, wanted, fitFields(record, wanted));
+        var fitted = fits ? record : new PgRecord(base, wanted, coerceFields(record, wanted));
         checkDomain(fitted, type);
         return fitted;
     }
 
     /// Coerces each field. Missing fields become null, and surplus fields are dropped.
-    private @Nullable Object[] fitFields(PgRecord record, NamedTypes wanted) {
+    private @Nullable Object[] coerceFields(PgRecord record, NamedTypes wanted) {
         @Nullable Object[] fields = new @Nullable Object[wanted.size()];
         int next = 0;
         for (int i = 0; i < fields.length; i++) {
@@ -204,7 +206,11 @@ final class Frame implements AutoCloseable, CallStack.Place {
                 boolean hasTypmod =
                         from == to && RowTypes.knownTypmod(record, next) == wanted.typmod(i);
                 fields[i] =
-                        fit(record.fields()[next++], from, to, hasTypmod ? -1 : wanted.typmod(i));
+                        coerce(
+                                record.fields()[next++],
+                                from,
+                                to,
+                                hasTypmod ? -1 : wanted.typmod(i));
             } else {
                 checkDomain(null, to);
             }

@@ -54,7 +54,7 @@ final class IntegerLoop extends Loop {
                 flow == null && (isReverse ? i >= last : i <= last);
                 i += isReverse ? -by : by) {
             frame.set(variable, (int) i);
-            flow = round(frame);
+            flow = iterate(frame);
             hasRun = true;
         }
         if (flow != ControlFlow.RETURN) {

@@ -47,7 +47,7 @@ record IntoTargets(List<AssignmentTarget> targets, boolean isStrict) {
             @Nullable Object[] nulls = new @Nullable Object[wanted.size()];
             frame.set(slot, new PgRecord(slot.type(), wanted, nulls));
         } else {
-            frame.set(slot, frame.fitRow(record, wanted, slot.type()));
+            frame.set(slot, frame.coerceRow(record, wanted, slot.type()));
         }
     }
 }

@@ -15,7 +15,7 @@ abstract class Loop extends RoutineStep {
     }
 
     /// Runs one iteration. Returns null to keep looping, or else where execution continues.
-    final @Nullable ControlFlow round(Frame frame) {
+    final @Nullable ControlFlow iterate(Frame frame) {
         frame.host.env().checkCancelled();
         var flow = steps.run(frame);
         frame.at(this);
@@ -61,7 +61,7 @@ abstract class Loop extends RoutineStep {
         @Override
         ControlFlow run(Frame frame) {
             while (condition == null || condition.isTrue(frame)) {
-                var flow = round(frame);
+                var flow = iterate(frame);
                 if (flow != null) {
                     return flow;
                 }
@@ -71,26 +71,26 @@ abstract class Loop extends RoutineStep {
     }
 
     /// EXIT and CONTINUE.
-    static final class Leave extends RoutineStep {
+    static final class Exit extends RoutineStep {
 
-        private final boolean isNext;
+        private final boolean isContinue;
         private final @Nullable String label;
         private final @Nullable RoutineExpression condition;
 
-        Leave(
-                boolean isNext,
+        Exit(
+                boolean isContinue,
                 @Nullable String label,
                 @Nullable RoutineExpression condition,
                 int line) {
             super(line);
-            this.isNext = isNext;
+            this.isContinue = isContinue;
             this.label = label;
             this.condition = condition;
         }
 
         @Override
         String title() {
-            return isNext ? "CONTINUE" : "EXIT";
+            return isContinue ? "CONTINUE" : "EXIT";
         }
 
         @Override
@@ -99,7 +99,7 @@ abstract class Loop extends RoutineStep {
                 return ControlFlow.NEXT;
             }
             frame.label = label;
-            return isNext ? ControlFlow.CONTINUE : ControlFlow.EXIT;
+            return isContinue ? ControlFlow.CONTINUE : ControlFlow.EXIT;
         }
     }
 }

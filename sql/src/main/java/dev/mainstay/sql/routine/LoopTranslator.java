@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /// Translates loops, EXIT and CONTINUE for [PlpgsqlTranslator].
 final class LoopTranslator {
 
-    private final VariableAllocator scopes;
+    private final VariableAllocator allocator;
     private final VariableSlot found;
     private final PlpgsqlTranslator translator;
 
-    LoopTranslator(VariableAllocator scopes, VariableSlot found, PlpgsqlTranslator translator) {
-        this.scopes = scopes;
+    LoopTranslator(VariableAllocator allocator, VariableSlot found, PlpgsqlTranslator translator) {
+        this.allocator = allocator;
         this.found = found;
         this.translator = translator;
     }
@@ -25,11 +25,19 @@ final class LoopTranslator {
             case BlockStep.Loop(var label, var condition, var steps, _) ->
                     new Loop.While(
                             label,
-                            condition == null ? null : scopes.formula(condition, outer, Oids.BOOL),
+                            condition == null
+                                    ? null
+                                    : allocator.expression(condition, outer, Oids.BOOL),
                             translator.body(steps, VariableScope.ofLoop(outer, label), line),
                             line);
-            case BlockStep.Count count -> count(count, outer);
-            case BlockStep.Each(var label, var targets, var query, var dynamic, var steps, _) -> {
+            case BlockStep.ForInteger count -> count(count, outer);
+            case BlockStep.ForQuery(
+                            var label,
+                            var targets,
+                            var query,
+                            var dynamic,
+                            var steps,
+                            _) -> {
                 var written =
                         targets.stream().map(text -> AssignmentTarget.of(text, outer)).toList();
                 yield new QueryLoop(
@@ -40,41 +48,43 @@ final class LoopTranslator {
                         translator.body(steps, VariableScope.ofLoop(outer, label), line),
                         line);
             }
-            case BlockStep.Elements elements -> elements(elements, outer);
-            case BlockStep.Leave(boolean isNext, var label, var condition, _) -> {
-                check(isNext, label, outer);
-                yield new Loop.Leave(
-                        isNext,
+            case BlockStep.ForEach elements -> elements(elements, outer);
+            case BlockStep.Exit(boolean isContinue, var label, var condition, _) -> {
+                check(isContinue, label, outer);
+                yield new Loop.Exit(
+                        isContinue,
                         label,
-                        condition == null ? null : scopes.formula(condition, outer, Oids.BOOL),
+                        condition == null
+                                ? null
+                                : allocator.expression(condition, outer, Oids.BOOL),
                         line);
             }
             default -> throw new IllegalArgumentException(step.toString());
         };
     }
 
-    private RoutineStep count(BlockStep.Count count, VariableScope outer) {
+    private RoutineStep count(BlockStep.ForInteger count, VariableScope outer) {
         var names = VariableScope.ofLoop(outer, count.label());
-        var variable = scopes.slot(names, count.variable(), Oids.INT4);
+        var variable = allocator.slot(names, count.variable(), Oids.INT4);
         var by = count.step();
         return new IntegerLoop(
                 count.label(),
                 variable,
                 count.isReverse(),
-                scopes.formula(count.from(), outer, Oids.INT4),
-                scopes.formula(count.to(), outer, Oids.INT4),
-                by == null ? null : scopes.formula(by, outer, Oids.INT4),
+                allocator.expression(count.from(), outer, Oids.INT4),
+                allocator.expression(count.to(), outer, Oids.INT4),
+                by == null ? null : allocator.expression(by, outer, Oids.INT4),
                 found,
                 translator.body(count.steps(), names, count.line()),
                 count.line());
     }
 
-    private RoutineStep elements(BlockStep.Elements elements, VariableScope outer) {
+    private RoutineStep elements(BlockStep.ForEach elements, VariableScope outer) {
         return new ArrayLoop(
                 elements.label(),
                 elements.targets().stream().map(text -> AssignmentTarget.of(text, outer)).toList(),
                 elements.slice(),
-                scopes.formula(elements.array(), outer),
+                allocator.expression(elements.array(), outer),
                 found,
                 translator.body(
                         elements.steps(),
@@ -83,16 +93,16 @@ final class LoopTranslator {
                 elements.line());
     }
 
-    private static void check(boolean isNext, @Nullable String label, VariableScope names) {
+    private static void check(boolean isContinue, @Nullable String label, VariableScope names) {
         if (label == null) {
             if (!names.isInLoop()) {
                 throw new SqlException(
                                 SqlState.SYNTAX_ERROR,
-                                isNext
+                                isContinue
                                         ? "CONTINUE cannot be used outside a loop"
                                         : "EXIT cannot be used outside a loop, unless it has a"
                                                 + " label")
-                        .placedAt(1, isNext ? "continue" : "exit");
+                        .placedAt(1, isContinue ? "continue" : "exit");
             }
         } else if (!names.hasLabel(label)) {
             throw new SqlException(
@@ -102,7 +112,7 @@ final class LoopTranslator {
                                     + "\" attached to any block or loop enclosing"
                                     + " this statement")
                     .placedAt(1, label);
-        } else if (isNext && !names.isLoop(label)) {
+        } else if (isContinue && !names.isLoop(label)) {
             throw new SqlException(
                             SqlState.SYNTAX_ERROR,
                             "block label \"" + label + "\" cannot be used in CONTINUE")

@@ -25,7 +25,7 @@ record PlpgsqlBody(CompiledRoutine code, List<VariableSlot> inputs)
             frame.close();
             throw e;
         }
-        site.giveBack(frame);
+        site.release(frame);
     }
 
     void run(Frame frame, @Nullable Object[] arguments) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// rejects invalid statements. PostgreSQL: `pl_comp.c` and `pl_gram.y`.
 final class PlpgsqlTranslator {
 
-    private final VariableAllocator scopes;
+    private final VariableAllocator allocator;
     private final VariableSlot found;
     private final RoutineResults shape;
     private final CursorTranslator cursors;
@@ -31,15 +31,15 @@ final class PlpgsqlTranslator {
     /// @param found the variable FOUND
     /// @param shape describes the routine's result type
     PlpgsqlTranslator(
-            VariableAllocator scopes,
+            VariableAllocator allocator,
             VariableSlot found,
             RoutineResults shape,
             boolean hasOutputs) {
-        this.scopes = scopes;
+        this.allocator = allocator;
         this.found = found;
         this.shape = shape;
         this.hasOutputs = hasOutputs;
-        cursors = new CursorTranslator(scopes, found);
+        cursors = new CursorTranslator(allocator, found);
     }
 
     private RoutineStep steps(List<BlockStep> written, VariableScope names, int line) {
@@ -68,7 +68,7 @@ final class PlpgsqlTranslator {
         return switch (step) {
             case BlockStep.Block block -> block(block, names);
             case BlockStep.Sql(var text, var into, _) -> {
-                var query = RoutineQuery.Written.of(text, names);
+                var query = RoutineQuery.Static.of(text, names);
                 yield query.command().statement().stmt() instanceof CallStmt call
                         ? call(call, query, names, line)
                         : new SqlStep(
@@ -77,7 +77,7 @@ final class PlpgsqlTranslator {
             case BlockStep.Perform(var query, _) ->
                     new SqlStep(
                             "PERFORM",
-                            RoutineQuery.Written.of("SELECT " + query, names),
+                            RoutineQuery.Static.of("SELECT " + query, names),
                             null,
                             true,
                             found,
@@ -87,20 +87,20 @@ final class PlpgsqlTranslator {
                             "EXECUTE", query(dynamic, names), into(into, names), true, found, line);
             case BlockStep.Assign(var target, var value, _) ->
                     new AssignStep(
-                            scopes.assignment(AssignmentTarget.of(target, names), value, names),
+                            allocator.assignment(AssignmentTarget.of(target, names), value, names),
                             target + " := " + value,
                             line);
             case BlockStep.If choice -> choice(choice, names);
-            case BlockStep.Choice choice -> choice(choice, names);
+            case BlockStep.Case choice -> choice(choice, names);
             case BlockStep.Loop _,
-                    BlockStep.Count _,
-                    BlockStep.Each _,
-                    BlockStep.Elements _,
-                    BlockStep.Leave _ ->
+                    BlockStep.ForInteger _,
+                    BlockStep.ForQuery _,
+                    BlockStep.ForEach _,
+                    BlockStep.Exit _ ->
                     loop(step, names);
             case BlockStep.Open _, BlockStep.Fetch _, BlockStep.Close _ ->
                     cursors.step(step, names);
-            case BlockStep.EachOfCursor each -> each(each, names);
+            case BlockStep.ForCursor each -> each(each, names);
             case BlockStep.Return(var value, _) -> returned(value, names, line);
             case BlockStep.ReturnNext(var value, _) -> next(value, names, line);
             case BlockStep.ReturnQuery(var query, var dynamic, _) -> {
@@ -110,20 +110,21 @@ final class PlpgsqlTranslator {
             case BlockStep.Raise raise -> raise(raise, names);
             case BlockStep.Assert(var condition, var message, _) ->
                     new SimpleSteps.Assert(
-                            scopes.formula(condition, names, Oids.BOOL),
-                            message == null ? null : scopes.formula(message, names),
+                            allocator.expression(condition, names, Oids.BOOL),
+                            message == null ? null : allocator.expression(message, names),
                             line);
-            case BlockStep.Diagnose(boolean isStacked, var items, _) ->
+            case BlockStep.GetDiagnostics(boolean isStacked, var items, _) ->
                     diagnose(isStacked, items, names, line);
-            case BlockStep.End(boolean isCommit, _) -> new SimpleSteps.End(isCommit, line);
-            case BlockStep.Nothing _ -> new SimpleSteps.Nothing(line);
+            case BlockStep.EndTransaction(boolean isCommit, _) ->
+                    new SimpleSteps.EndTransaction(isCommit, line);
+            case BlockStep.NullStatement _ -> new SimpleSteps.NullStatement(line);
         };
     }
 
-    private RoutineStep each(BlockStep.EachOfCursor each, VariableScope names) {
+    private RoutineStep each(BlockStep.ForCursor each, VariableScope names) {
         // The loop declares its own record variable.
         var inner = VariableScope.ofLoop(names, each.label());
-        var row = scopes.slot(inner, each.targets().getFirst(), Oids.RECORD);
+        var row = allocator.slot(inner, each.targets().getFirst(), Oids.RECORD);
         return cursors.each(each, row, steps(each.steps(), inner, each.line()), names);
     }
 
@@ -147,15 +148,17 @@ final class PlpgsqlTranslator {
     }
 
     private RoutineQuery query(BlockStep.Dynamic dynamic, VariableScope names) {
-        return new RoutineQuery.Computed(
-                scopes.formula(dynamic.text(), names, Oids.TEXT),
-                dynamic.arguments().stream().map(text -> scopes.formula(text, names)).toList());
+        return new RoutineQuery.Dynamic(
+                allocator.expression(dynamic.text(), names, Oids.TEXT),
+                dynamic.arguments().stream()
+                        .map(text -> allocator.expression(text, names))
+                        .toList());
     }
 
     private RoutineQuery query(
             @Nullable String text, BlockStep.@Nullable Dynamic dynamic, VariableScope names) {
         return dynamic == null
-                ? RoutineQuery.Written.of(String.valueOf(text), names)
+                ? RoutineQuery.Static.of(String.valueOf(text), names)
                 : query(dynamic, names);
     }
 
@@ -187,8 +190,8 @@ final class PlpgsqlTranslator {
         VariableSlot message = null;
         var handled = new VariableScope(names, null);
         if (!block.handlers().isEmpty()) {
-            state = scopes.slot(handled, "sqlstate", Oids.TEXT);
-            message = scopes.slot(handled, "sqlerrm", Oids.TEXT);
+            state = allocator.slot(handled, "sqlstate", Oids.TEXT);
+            message = allocator.slot(handled, "sqlerrm", Oids.TEXT);
         }
         var steps = steps(block.steps(), names, block.line());
         var handlers = new ArrayList<BlockExecution.Handler>();
@@ -227,9 +230,9 @@ final class PlpgsqlTranslator {
             names.add(name, other);
             return null;
         }
-        var type = scopes.type(written, names);
+        var type = allocator.type(written, names);
         var value = declaration.value();
-        if (value == null && scopes.isDomain(type.type())) {
+        if (value == null && allocator.isDomain(type.type())) {
             value = "NULL";
         }
         if (value == null && declaration.isNotNull()) {
@@ -244,7 +247,7 @@ final class PlpgsqlTranslator {
         // The initial value may refer to an outer variable that the new one hides.
         var before = names.copy();
         var slot =
-                scopes.slot(
+                allocator.slot(
                         names,
                         name,
                         type.type(),
@@ -255,7 +258,7 @@ final class PlpgsqlTranslator {
                 slot,
                 value == null
                         ? null
-                        : scopes.assignment(AssignmentTarget.of(slot, names), value, before),
+                        : allocator.assignment(AssignmentTarget.of(slot, names), value, before),
                 declaration.line());
     }
 
@@ -264,7 +267,7 @@ final class PlpgsqlTranslator {
         for (var branch : choice.branches()) {
             branches.add(
                     new BranchStep.Branch(
-                            scopes.formula(branch.condition(), names, Oids.BOOL),
+                            allocator.expression(branch.condition(), names, Oids.BOOL),
                             steps(branch.steps(), names, choice.line())));
         }
         var otherwise = steps(choice.otherwise(), names, choice.line());
@@ -272,15 +275,15 @@ final class PlpgsqlTranslator {
     }
 
     /// Translates CASE. The operand is stored in a hidden record, so that it is computed only once.
-    private RoutineStep choice(BlockStep.Choice choice, VariableScope outer) {
+    private RoutineStep choice(BlockStep.Case choice, VariableScope outer) {
         var text = choice.operand();
         var names = new VariableScope(outer, null);
         var operand =
                 text == null
                         ? null
                         : new BranchStep.Operand(
-                                scopes.slot(names, BranchStep.OPERAND, Oids.RECORD),
-                                scopes.formula(text, outer));
+                                allocator.slot(names, BranchStep.OPERAND, Oids.RECORD),
+                                allocator.expression(text, outer));
         var branches = new ArrayList<BranchStep.Branch>();
         for (var branch : choice.branches()) {
             var condition =
@@ -290,7 +293,7 @@ final class PlpgsqlTranslator {
                                     .formatted(BranchStep.OPERAND, branch.condition());
             branches.add(
                     new BranchStep.Branch(
-                            scopes.formula(condition, names, Oids.BOOL),
+                            allocator.expression(condition, names, Oids.BOOL),
                             steps(branch.steps(), outer, choice.line())));
         }
         var otherwise = choice.otherwise();
@@ -303,7 +306,7 @@ final class PlpgsqlTranslator {
     }
 
     private RoutineStep loop(BlockStep step, VariableScope names) {
-        return new LoopTranslator(scopes, found, this).step(step, names);
+        return new LoopTranslator(allocator, found, this).step(step, names);
     }
 
     RoutineStep body(List<BlockStep> written, VariableScope names, int line) {
@@ -337,7 +340,11 @@ final class PlpgsqlTranslator {
                     .placedAt(1, ";");
         }
         return new ReturnStep(
-                value == null ? null : scopes.formula(value, names), null, false, found, line);
+                value == null ? null : allocator.expression(value, names),
+                null,
+                false,
+                found,
+                line);
     }
 
     private RoutineStep next(@Nullable String value, VariableScope names, int line) {
@@ -349,7 +356,7 @@ final class PlpgsqlTranslator {
                     .placedAt(1, value);
         }
         return new ReturnStep(
-                value == null ? null : scopes.formula(value, names), null, true, found, line);
+                value == null ? null : allocator.expression(value, names), null, true, found, line);
     }
 
     private void checkSet(String what) {
@@ -364,7 +371,7 @@ final class PlpgsqlTranslator {
     private RoutineStep raise(BlockStep.Raise raise, VariableScope names) {
         var format = raise.format();
         if (format != null) {
-            int places = RaiseStep.places(format);
+            int places = RaiseStep.countPlaceholders(format);
             if (places != raise.arguments().size()) {
                 throw new SqlException(
                         SqlState.SYNTAX_ERROR,
@@ -378,13 +385,13 @@ final class PlpgsqlTranslator {
         }
         var options = new LinkedHashMap<String, RoutineExpression>();
         for (var option : raise.options()) {
-            options.put(option.name(), scopes.formula(option.value(), names));
+            options.put(option.name(), allocator.expression(option.value(), names));
         }
         return new RaiseStep(
                 raise.level(),
                 raise.condition(),
                 format,
-                raise.arguments().stream().map(text -> scopes.formula(text, names)).toList(),
+                raise.arguments().stream().map(text -> allocator.expression(text, names)).toList(),
                 options,
                 raise.line());
     }

@@ -26,18 +26,18 @@ final class QueryLoop extends Loop {
 
     @Override
     String title() {
-        return query instanceof RoutineQuery.Computed
+        return query instanceof RoutineQuery.Dynamic
                 ? "FOR over EXECUTE statement"
                 : "FOR over SELECT rows";
     }
 
     @Override
     ControlFlow run(Frame frame) {
-        var answer = query.run(frame, true);
+        var result = query.run(frame, true);
         ControlFlow flow = null;
         boolean hasRun = false;
-        try (var rows = answer.rows()) {
-            var columns = answer.columns();
+        try (var rows = result.rows()) {
+            var columns = result.columns();
             if (columns == null) {
                 throw new SqlException(
                         SqlState.SYNTAX_ERROR, "cannot open query as cursor: it gives no rows");
@@ -47,13 +47,13 @@ final class QueryLoop extends Loop {
                 try {
                     row = rows.next();
                 } catch (SqlException e) {
-                    throw query.explain(e);
+                    throw query.addContext(e);
                 }
                 if (row == null) {
                     break;
                 }
                 into.set(frame, columns, row);
-                flow = round(frame);
+                flow = iterate(frame);
                 hasRun = true;
             }
             if (!hasRun) {

@@ -125,7 +125,7 @@ final class RaiseStep extends RoutineStep {
     }
 
     /// Returns the number of `%` placeholders in a format.
-    static int places(String format) {
+    static int countPlaceholders(String format) {
         int count = 0;
         for (int i = format.indexOf('%'); i >= 0; i = format.indexOf('%', i + 1)) {
             if (format.startsWith("%%", i)) {

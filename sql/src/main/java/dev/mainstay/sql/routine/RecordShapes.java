@@ -1,7 +1,7 @@
 package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.analyze.VariableResolver;
-import dev.mainstay.sql.ast.BlockStep.Conflict;
+import dev.mainstay.sql.ast.BlockStep.VariableConflict;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.NamedTypes;
@@ -18,13 +18,13 @@ final class RecordShapes implements VariableResolver {
 
     private final VariableScope names;
     private final @Nullable Object[] values;
-    private final boolean givesWay;
+    private final boolean columnsWin;
     private final Map<Integer, NamedTypes> used = new HashMap<>();
 
-    RecordShapes(VariableScope names, @Nullable Object[] values, boolean givesWay) {
+    RecordShapes(VariableScope names, @Nullable Object[] values, boolean columnsWin) {
         this.names = names;
         this.values = values;
-        this.givesWay = givesWay;
+        this.columnsWin = columnsWin;
     }
 
     Map<Integer, NamedTypes> used() {
@@ -32,7 +32,7 @@ final class RecordShapes implements VariableResolver {
     }
 
     /// Returns true if the records still have the fields that an analysis saw.
-    static boolean hold(Map<Integer, NamedTypes> used, @Nullable Object[] values) {
+    static boolean stillMatch(Map<Integer, NamedTypes> used, @Nullable Object[] values) {
         for (var shape : used.entrySet()) {
             if (!(values[shape.getKey() - 1] instanceof PgRecord row)
                     || !shape.getValue().equals(row.types())) {
@@ -85,7 +85,7 @@ final class RecordShapes implements VariableResolver {
     }
 
     @Override
-    public Conflict conflict() {
-        return givesWay ? Conflict.COLUMN : names.conflict();
+    public VariableConflict conflict() {
+        return columnsWin ? VariableConflict.COLUMN : names.conflict();
     }
 }

@@ -46,7 +46,7 @@ final class ReturnStep extends RoutineStep {
             var result = value.value(frame);
             int type = value.type();
             frame.at(0, " while casting return value to function's return type");
-            results.set(results.fitExactly(frame, result, type));
+            results.set(results.coerceStrictly(frame, result, type));
         } else if (!results.isSet) {
             results.set(results.ofOutputs(frame));
         }
@@ -55,14 +55,14 @@ final class ReturnStep extends RoutineStep {
 
     private static @Nullable Object fitted(Frame frame, RoutineExpression value) {
         var given = value.value(frame);
-        return frame.results.fitExactly(frame, given, value.type());
+        return frame.results.coerceStrictly(frame, given, value.type());
     }
 
     private void rows(Frame frame, RoutineQuery query) {
-        var answer = query.run(frame, false);
+        var result = query.run(frame, false);
         long count = 0;
-        try (var rows = answer.rows()) {
-            var columns = answer.columns();
+        try (var rows = result.rows()) {
+            var columns = result.columns();
             if (columns == null) {
                 throw new SqlException(
                         SqlState.SYNTAX_ERROR,
@@ -75,7 +75,9 @@ final class ReturnStep extends RoutineStep {
                 count++;
             }
         } catch (SqlException e) {
-            throw e.fields().where() == null && e.fields().query() == null ? query.explain(e) : e;
+            throw e.fields().where() == null && e.fields().query() == null
+                    ? query.addContext(e)
+                    : e;
         }
         frame.rowCount = count;
         frame.set(found, count > 0);

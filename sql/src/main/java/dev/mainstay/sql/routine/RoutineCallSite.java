@@ -37,7 +37,7 @@ final class RoutineCallSite {
     }
 
     /// Keeps the frame of a successful call for reuse.
-    void giveBack(Frame frame) {
+    void release(Frame frame) {
         if (idle == null) {
             idle = frame;
         } else {

@@ -10,8 +10,8 @@ import dev.mainstay.sql.ast.SessionStmt.DeclareCursorStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.parse.Parser;
-import dev.mainstay.sql.routine.RoutineHost.Answer;
-import dev.mainstay.sql.routine.RoutineHost.Given;
+import dev.mainstay.sql.routine.RoutineHost.Bindings;
+import dev.mainstay.sql.routine.RoutineHost.StatementResult;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +37,10 @@ final class RoutineCursors {
             Frame frame,
             VariableSlot variable,
             String query,
-            Given given,
+            Bindings bindings,
             @Nullable Boolean isScroll) {
         var known = frame.get(variable) instanceof String given1 ? given1 : null;
-        var name = known == null ? "<unnamed portal " + frame.host.newNumber() + ">" : known;
+        var name = known == null ? "<unnamed portal " + frame.host.nextCursorNumber() + ">" : known;
         var statements = Parser.parse(query);
         if (statements.size() != 1
                 || !(statements.getFirst().stmt() instanceof SelectStmt select)) {
@@ -61,7 +61,7 @@ final class RoutineCursors {
                         false,
                         select);
         var raw = new RawStmt(declare, 0, query.length());
-        var own = new Given(given.types(), given.variables(), given.values().clone());
+        var own = new Bindings(bindings.types(), bindings.variables(), bindings.values().clone());
         try {
             finish(frame.host.run(new EmbeddedSql(query, raw), own, false));
         } catch (SqlException e) {
@@ -90,8 +90,8 @@ final class RoutineCursors {
                         : "cannot open multi-query plan as cursor");
     }
 
-    private static void finish(Answer answer) {
-        try (var rows = answer.rows()) {
+    private static void finish(StatementResult result) {
+        try (var rows = result.rows()) {
             while (rows.next() != null) {}
         }
     }
@@ -109,7 +109,7 @@ final class RoutineCursors {
                 "cursor variable \"" + variable.name() + "\" is null");
     }
 
-    static Answer fetch(
+    static StatementResult fetch(
             Frame frame, String cursor, SessionStmt.FetchDirection direction, long count) {
         return run(frame, new SessionStmt.FetchStmt(direction, count, cursor, false));
     }
@@ -118,10 +118,10 @@ final class RoutineCursors {
         finish(run(frame, new SessionStmt.ClosePortalStmt(cursor)));
     }
 
-    private static Answer run(Frame frame, SessionStmt statement) {
+    private static StatementResult run(Frame frame, SessionStmt statement) {
         var command = new EmbeddedSql("", new RawStmt(statement, 0, 0));
-        var given = new Given(List.of(), null, new @Nullable Object[0]);
-        return frame.host.run(command, given, false);
+        var bindings = new Bindings(List.of(), null, new @Nullable Object[0]);
+        return frame.host.run(command, bindings, false);
     }
 
     /// The arguments of a bound cursor.
@@ -130,7 +130,7 @@ final class RoutineCursors {
         void set(Frame frame) {
             // Compute all values before assigning any, since they may refer to the same variables.
             var values = new ArrayList<@Nullable Object>();
-            assignments.forEach(one -> values.add(one.formula().value(frame)));
+            assignments.forEach(one -> values.add(one.expression().value(frame)));
             for (int i = 0; i < values.size(); i++) {
                 frame.set(assignments.get(i).target().slot(), values.get(i));
             }

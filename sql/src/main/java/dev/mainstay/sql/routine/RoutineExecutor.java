@@ -38,7 +38,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     private static final StatementMemory UNUSED = new StatementMemory(0, Long.MAX_VALUE);
 
     private final RoutineHost host;
-    private final Surroundings surroundings;
+    private final CallEnvironment environment;
 
     /// The bodies compiled at catalog epoch `epoch`.
     private final Map<Signature, Body> bodies = new HashMap<>();
@@ -51,7 +51,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     private final IdentityHashMap<Object, RoutineCallSite> sites = new IdentityHashMap<>();
 
     /// The session's part in a call: the privilege check, and the state that lasts for the call.
-    public interface Surroundings {
+    public interface CallEnvironment {
 
         /// Throws unless the current user may execute the routine.
         void check(Routine routine);
@@ -75,9 +75,9 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                 @Nullable Object[] arguments);
     }
 
-    public RoutineExecutor(RoutineHost host, Surroundings surroundings) {
+    public RoutineExecutor(RoutineHost host, CallEnvironment environment) {
         this.host = host;
-        this.surroundings = surroundings;
+        this.environment = environment;
     }
 
     private CatalogView catalog() {
@@ -104,7 +104,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
             @Nullable PgRecord now,
             @Nullable Changes changes) {
         if (trigger.suppressesRedundantUpdates()) {
-            return changed(trigger, event, before, now);
+            return suppressRedundantUpdate(trigger, event, before, now);
         }
         var site = site(trigger);
         if (site == null) {
@@ -123,7 +123,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
 
     /// Implements `suppress_redundant_updates_trigger`: returns null for an update that changes
     /// nothing.
-    private @Nullable PgRecord changed(
+    private @Nullable PgRecord suppressRedundantUpdate(
             Trigger trigger,
             TriggerEvent event,
             @Nullable PgRecord before,
@@ -173,7 +173,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         if (site == null) {
             var routine = Objects.requireNonNull(catalog().routine(procedure.oid()));
             if (routine.returnType() == Oids.TRIGGER) {
-                throw CompileErrors.placed(
+                throw CompileErrors.locate(
                         new SqlException(
                                 SqlState.FEATURE_NOT_SUPPORTED,
                                 "trigger functions can only be called as triggers"),
@@ -181,7 +181,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                         routine.name(),
                         0);
             }
-            surroundings.check(routine);
+            environment.check(routine);
             site = open(call, Signature.of(routine, call));
         }
         return run(site, arguments);
@@ -211,7 +211,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
 
     private RoutineResults run(RoutineCallSite site, @Nullable Object[] arguments) {
         var routine = site.signature.routine();
-        return surroundings.within(
+        return environment.within(
                 routine,
                 () -> {
                     var memory = routine.returnsSet() ? memory() : UNUSED;
@@ -248,7 +248,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     private Body translate(Signature signature) {
         return signature.routine().language().equals("sql")
                 ? SqlBody.of(signature, catalog())
-                : procedural(signature);
+                : compilePlpgsql(signature);
     }
 
     /// Returns the parameters of a SQL function, for analyzing its body.
@@ -269,22 +269,22 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                 throw position > 0 ? e.placedAt(position, routine.source()) : e;
             }
         } else {
-            procedural(signature, catalog);
+            compilePlpgsql(signature, catalog);
         }
     }
 
-    private PlpgsqlBody procedural(Signature signature) {
-        return procedural(signature, catalog());
+    private PlpgsqlBody compilePlpgsql(Signature signature) {
+        return compilePlpgsql(signature, catalog());
     }
 
-    private static PlpgsqlBody procedural(Signature signature, CatalogView catalog) {
+    private static PlpgsqlBody compilePlpgsql(Signature signature, CatalogView catalog) {
         var routine = signature.routine();
-        var scopes = new VariableAllocator(catalog);
+        var allocator = new VariableAllocator(catalog);
         var names = new VariableScope(null, routine.name());
         var parameters = new ArrayList<VariableSlot>();
         var inputs = new ArrayList<VariableSlot>();
         for (int i = 0; i < routine.parameters().size(); i++) {
-            var slot = scopes.slot(names, "$" + (i + 1), signature.types().get(i));
+            var slot = allocator.slot(names, "$" + (i + 1), signature.types().get(i));
             var name = routine.parameters().get(i).name();
             if (!name.isEmpty()) {
                 slot = new VariableSlot(slot.number(), name, slot.type());
@@ -293,7 +293,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
             parameters.add(slot);
         }
         if (signature.result() == Oids.TRIGGER) {
-            inputs.addAll(TriggerVariables.add(scopes, names, signature));
+            inputs.addAll(TriggerVariables.add(allocator, names, signature));
         }
         var outputs = signature.outputs().stream().map(parameters::get).toList();
         for (int i = 0; i < parameters.size(); i++) {
@@ -308,8 +308,8 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                         routine.name(),
                         signature.name(catalog),
                         names,
-                        scopes,
-                        new Outside(
+                        allocator,
+                        new RoutineHeader(
                                 signature.types().subList(0, routine.parameters().size()),
                                 outputs,
                                 shape));
@@ -317,7 +317,8 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     }
 
     /// The parameters and the result type of the routine being compiled.
-    private record Outside(List<Integer> types, List<VariableSlot> outputs, RoutineResults shape) {}
+    private record RoutineHeader(
+            List<Integer> types, List<VariableSlot> outputs, RoutineResults shape) {}
 
     /// Parses and compiles PL/pgSQL.
     ///
@@ -327,18 +328,18 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
             String name,
             String title,
             VariableScope names,
-            VariableAllocator scopes,
-            Outside outside) {
-        var found = scopes.slot(names, "found", Oids.BOOL);
+            VariableAllocator allocator,
+            RoutineHeader outside) {
+        var found = allocator.slot(names, "found", Oids.BOOL);
         var translator =
-                new PlpgsqlTranslator(scopes, found, outside.shape, !outside.outputs.isEmpty());
+                new PlpgsqlTranslator(allocator, found, outside.shape, !outside.outputs.isEmpty());
         RoutineStep body;
         try {
             var block = Parser.parseBlock(source);
             names.setConflict(block.conflict());
             body = translator.step(block, names);
         } catch (SqlException e) {
-            throw CompileErrors.placed(e, source, name, translator.failed());
+            throw CompileErrors.locate(e, source, name, translator.failed());
         }
         return new CompiledRoutine(
                 title,
@@ -346,8 +347,8 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                 found,
                 outside.types,
                 outside.outputs,
-                scopes.slots(),
-                scopes.formulas());
+                allocator.slots(),
+                allocator.expressions());
     }
 
     /// Runs a DO block.
@@ -360,7 +361,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                         "inline_code_block",
                         new VariableScope(null, null),
                         new VariableAllocator(catalog()),
-                        new Outside(List.of(), List.of(), results));
+                        new RoutineHeader(List.of(), List.of(), results));
         try (var frame = new Frame(host, code, results)) {
             new PlpgsqlBody(code, List.of()).run(frame, new @Nullable Object[0]);
         }

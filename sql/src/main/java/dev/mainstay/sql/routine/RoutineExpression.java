@@ -70,7 +70,7 @@ final class RoutineExpression {
     }
 
     /// Returns true if the expression can be evaluated without running a query.
-    boolean isComputed(Frame frame) {
+    boolean isSimple(Frame frame) {
         if (command == null && expression == null) {
             analyze(frame);
         }
@@ -142,7 +142,7 @@ final class RoutineExpression {
 
     @Nullable Object value(Frame frame) {
         var evaluator = frame.evaluators[number];
-        if (evaluator == null || !RecordShapes.hold(shapes, frame.values)) {
+        if (evaluator == null || !RecordShapes.stillMatch(shapes, frame.values)) {
             evaluator = compile(frame);
             frame.evaluators[number] = evaluator;
         }
@@ -150,19 +150,20 @@ final class RoutineExpression {
     }
 
     private Evaluator compile(Frame frame) {
-        if (command == null && (expression == null || !RecordShapes.hold(shapes, frame.values))) {
+        if (command == null
+                && (expression == null || !RecordShapes.stillMatch(shapes, frame.values))) {
             analyze(frame);
         }
         var known = expression == null ? null : folded(expression, frame);
         if (known == null) {
-            return (_, _) -> ask(frame);
+            return (_, _) -> runAsQuery(frame);
         }
         var evaluator = frame.compile(known);
-        if (!callsReader(known, frame.catalog())) {
+        if (!callsStableFunction(known, frame.catalog())) {
             return evaluator;
         }
         return (left, right) -> {
-            frame.host.look();
+            frame.host.refreshSnapshot();
             return evaluator.value(left, right);
         };
     }
@@ -177,17 +178,17 @@ final class RoutineExpression {
             var value = ConstantFolding.fold(known, frame.execution());
             return value == null ? known : value;
         } catch (SqlException e) {
-            throw explained(e);
+            throw addContext(e);
         }
     }
 
-    private SqlException explained(SqlException error) {
+    private SqlException addContext(SqlException error) {
         return ErrorContext.within(placed(error, text), "SQL expression \"" + text + "\"");
     }
 
     /// Returns true if the expression calls a user's function that is not VOLATILE, and so reads
     /// with its caller's snapshot.
-    private static boolean callsReader(Expr expression, CatalogView catalog) {
+    private static boolean callsStableFunction(Expr expression, CatalogView catalog) {
         return ExprTree.contains(
                 expression,
                 part ->
@@ -201,9 +202,9 @@ final class RoutineExpression {
         if (plain != null) {
             var seen = new RecordShapes(names, frame.values, false);
             try {
-                expression = frame.analyzer(seen).analyzeCode(plain, wanted, typmod);
+                expression = frame.analyzer(seen).analyzeInRoutine(plain, wanted, typmod);
             } catch (SqlException e) {
-                throw explained(e);
+                throw addContext(e);
             }
             shapes = seen.used();
         }
@@ -216,20 +217,20 @@ final class RoutineExpression {
     }
 
     /// Runs the expression as a query, and returns its single value.
-    private @Nullable Object ask(Frame frame) {
+    private @Nullable Object runAsQuery(Frame frame) {
         if (command == null) {
             throw new AssertionError(text);
         }
         try {
-            var given =
-                    new RoutineHost.Given(
+            var bindings =
+                    new RoutineHost.Bindings(
                             frame.code.parameterTypes(),
                             new RecordShapes(names, frame.values, false),
                             frame.values);
-            frame.ask(text);
-            var answer = frame.host.run(command, given, false);
-            try (var rows = answer.rows()) {
-                var columns = answer.columns();
+            frame.setCurrentSql(text);
+            var result = frame.host.run(command, bindings, false);
+            try (var rows = result.rows()) {
+                var columns = result.columns();
                 if (columns == null || columns.size() != 1) {
                     throw new SqlException(
                             SqlState.SYNTAX_ERROR,
@@ -245,10 +246,10 @@ final class RoutineExpression {
                 }
                 int actual = columns.getFirst().type().oid();
                 type = wanted == 0 ? actual : wanted;
-                return wanted == 0 ? value : frame.fit(value, actual, wanted, typmod);
+                return wanted == 0 ? value : frame.coerce(value, actual, wanted, typmod);
             }
         } catch (SqlException e) {
-            throw explained(e);
+            throw addContext(e);
         }
     }
 }

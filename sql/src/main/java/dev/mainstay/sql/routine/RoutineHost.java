@@ -27,16 +27,16 @@ public interface RoutineHost {
 
     /// Starts a statement, which sees all earlier writes. The caller must close its rows.
     ///
-    /// @param given the statement's parameters and variables
+    /// @param bindings the statement's parameters and variables
     /// @param isLasting whether other statements may run before its last row is read
-    Answer run(EmbeddedSql command, Given given, boolean isLasting);
+    StatementResult run(EmbeddedSql command, Bindings bindings, boolean isLasting);
 
     /// The parameters and variables of a statement.
     ///
     /// @param types the types of `$1`, `$2`, …
     /// @param variables null if there are only numbered parameters
     /// @param values the values of the parameters and variables
-    record Given(
+    record Bindings(
             List<Integer> types, @Nullable VariableResolver variables, @Nullable Object[] values) {}
 
     /// The result of a statement.
@@ -44,17 +44,17 @@ public interface RoutineHost {
     /// @param columns null if the statement returns no rows; then `rows` serves only to count
     /// @param isCounted whether the statement is a query or changes rows
     /// @param isChange whether it changes rows; then it has finished, and `rows` is buffered
-    record Answer(
+    record StatementResult(
             @Nullable List<RowColumn> columns, Rows rows, boolean isCounted, boolean isChange) {}
 
     /// Makes earlier writes visible to what follows, unless the routine keeps its caller's
     /// snapshot.
-    void look();
+    void refreshSnapshot();
 
     boolean hasCursor(String name);
 
     /// Returns an unused number for the name of an unnamed cursor.
-    long newNumber();
+    long nextCursorNumber();
 
     /// Sets a savepoint.
     Savepoint savepoint();
@@ -68,5 +68,5 @@ public interface RoutineHost {
     }
 
     /// Runs COMMIT or ROLLBACK inside a routine, where that is allowed.
-    void end(boolean isCommit);
+    void endTransaction(boolean isCommit);
 }

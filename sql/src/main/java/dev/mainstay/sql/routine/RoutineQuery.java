@@ -4,8 +4,8 @@ import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.parse.Parser;
-import dev.mainstay.sql.routine.RoutineHost.Answer;
-import dev.mainstay.sql.routine.RoutineHost.Given;
+import dev.mainstay.sql.routine.RoutineHost.Bindings;
+import dev.mainstay.sql.routine.RoutineHost.StatementResult;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,16 +17,16 @@ sealed interface RoutineQuery {
     /// end.
     ///
     /// @param isLasting see [RoutineHost#run]
-    Answer run(Frame frame, boolean isLasting);
+    StatementResult run(Frame frame, boolean isLasting);
 
     /// Adds the statement to the context of an error.
-    SqlException explain(SqlException error);
+    SqlException addContext(SqlException error);
 
     /// A static statement.
-    record Written(EmbeddedSql command, VariableScope names) implements RoutineQuery {
+    record Static(EmbeddedSql command, VariableScope names) implements RoutineQuery {
 
-        static Written of(String text, VariableScope names) {
-            return new Written(new EmbeddedSql(text, parse(text)), names);
+        static Static of(String text, VariableScope names) {
+            return new Static(new EmbeddedSql(text, parse(text)), names);
         }
 
         private static RawStmt parse(String text) {
@@ -42,34 +42,34 @@ sealed interface RoutineQuery {
         }
 
         @Override
-        public Answer run(Frame frame, boolean isLasting) {
-            var given =
-                    new Given(
+        public StatementResult run(Frame frame, boolean isLasting) {
+            var bindings =
+                    new Bindings(
                             frame.code.parameterTypes(),
                             new RecordShapes(names, frame.values, false),
                             frame.values);
-            frame.ask(command.text());
+            frame.setCurrentSql(command.text());
             try {
-                return frame.host.run(command, given, isLasting);
+                return frame.host.run(command, bindings, isLasting);
             } catch (SqlException e) {
-                throw explain(e);
+                throw addContext(e);
             }
         }
 
         @Override
-        public SqlException explain(SqlException error) {
+        public SqlException addContext(SqlException error) {
             return ErrorContext.ofStatement(error, command.text());
         }
     }
 
     /// A dynamic statement: an expression for its text, and the arguments of USING.
-    final class Computed implements RoutineQuery {
+    final class Dynamic implements RoutineQuery {
 
         private final RoutineExpression text;
         private final List<RoutineExpression> arguments;
         private String last = "";
 
-        Computed(RoutineExpression text, List<RoutineExpression> arguments) {
+        Dynamic(RoutineExpression text, List<RoutineExpression> arguments) {
             this.text = text;
             this.arguments = arguments;
         }
@@ -83,49 +83,50 @@ sealed interface RoutineQuery {
                     SqlState.NULL_VALUE_NOT_ALLOWED, "query string argument of EXECUTE is null");
         }
 
-        Given given(Frame frame) {
+        Bindings bindings(Frame frame) {
             var types = new ArrayList<Integer>(arguments.size());
             @Nullable Object[] values = new @Nullable Object[arguments.size()];
             for (int i = 0; i < values.length; i++) {
                 values[i] = arguments.get(i).value(frame);
                 types.add(arguments.get(i).type());
             }
-            return new Given(types, null, values);
+            return new Bindings(types, null, values);
         }
 
         @Override
-        public Answer run(Frame frame, boolean isLasting) {
+        public StatementResult run(Frame frame, boolean isLasting) {
             var sql = text(frame);
-            frame.ask(sql);
+            frame.setCurrentSql(sql);
             try {
-                return run(frame, sql, given(frame), isLasting);
+                return run(frame, sql, bindings(frame), isLasting);
             } catch (SqlException e) {
-                throw explain(e);
+                throw addContext(e);
             }
         }
 
-        private static Answer run(Frame frame, String sql, Given given, boolean isLasting) {
-            Answer answer = null;
+        private static StatementResult run(
+                Frame frame, String sql, Bindings bindings, boolean isLasting) {
+            StatementResult result = null;
             for (var statement : frame.host.parse(sql)) {
-                if (answer != null) {
-                    finish(answer);
+                if (result != null) {
+                    finish(result);
                 }
-                answer = frame.host.run(new EmbeddedSql(sql, statement), given, isLasting);
+                result = frame.host.run(new EmbeddedSql(sql, statement), bindings, isLasting);
             }
-            if (answer == null) {
+            if (result == null) {
                 throw new SqlException(SqlState.SYNTAX_ERROR, "EXECUTE of an empty text");
             }
-            return answer;
+            return result;
         }
 
-        private static void finish(Answer answer) {
-            try (var rows = answer.rows()) {
+        private static void finish(StatementResult result) {
+            try (var rows = result.rows()) {
                 while (rows.next() != null) {}
             }
         }
 
         @Override
-        public SqlException explain(SqlException error) {
+        public SqlException addContext(SqlException error) {
             return ErrorContext.ofStatement(error, last);
         }
     }

@@ -79,13 +79,13 @@ final class RoutineResults {
 
     /// Coerces the value of RETURN to the result type. The fields of a row must already have the
     /// right types.
-    @Nullable Object fitExactly(Frame frame, @Nullable Object result, int from) {
+    @Nullable Object coerceStrictly(Frame frame, @Nullable Object result, int from) {
         if (result instanceof PgRecord record
                 && row != null
                 && (record.typeOid() != type || type == Oids.RECORD)) {
             checkFields(record.types(), row);
         }
-        return fit(frame, result, from);
+        return coerce(frame, result, from);
     }
 
     private static void checkFields(List<PgType> given, List<PgType> wanted) {
@@ -112,12 +112,12 @@ final class RoutineResults {
     }
 
     /// Coerces a value of type `from` to the result type.
-    @Nullable Object fit(Frame frame, @Nullable Object result, int from) {
+    @Nullable Object coerce(Frame frame, @Nullable Object result, int from) {
         if (result == null) {
             return plain.kind() == TypeKind.DOMAIN ? frame.checkDomain(null, type) : null;
         }
         if (!isRow()) {
-            return frame.fit(result, from, type, -1);
+            return frame.coerce(result, from, type, -1);
         }
         if (!(result instanceof PgRecord record)) {
             throw new SqlException(
@@ -134,7 +134,7 @@ final class RoutineResults {
                     "Number of returned columns (%d) does not match expected column count (%d)."
                             .formatted(given, RowTypes.count(row)));
         }
-        return frame.fitRow(record, row, type);
+        return frame.coerceRow(record, row, type);
     }
 
     /// Checks that a query's columns match the result type, for RETURN QUERY.
@@ -182,8 +182,8 @@ final class RoutineResults {
     /// @param columns the query's columns, which have passed [#check]
     @Nullable Object element(Frame frame, NamedTypes columns, @Nullable Object[] fields) {
         return isRow()
-                ? fit(frame, RowTypes.record(columns, fields.clone()), Oids.RECORD)
-                : fit(frame, fields[0], columns.getFirst().oid());
+                ? coerce(frame, RowTypes.record(columns, fields.clone()), Oids.RECORD)
+                : coerce(frame, fields[0], columns.getFirst().oid());
     }
 
     /// Returns the values of the OUT parameters as the result.

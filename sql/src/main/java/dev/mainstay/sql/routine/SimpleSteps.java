@@ -9,9 +9,9 @@ final class SimpleSteps {
 
     private SimpleSteps() {}
 
-    static final class Nothing extends RoutineStep {
+    static final class NullStatement extends RoutineStep {
 
-        Nothing(int line) {
+        NullStatement(int line) {
             super(line);
         }
 
@@ -56,11 +56,11 @@ final class SimpleSteps {
         }
     }
 
-    static final class End extends RoutineStep {
+    static final class EndTransaction extends RoutineStep {
 
         private final boolean isCommit;
 
-        End(boolean isCommit, int line) {
+        EndTransaction(boolean isCommit, int line) {
             super(line);
             this.isCommit = isCommit;
         }
@@ -72,7 +72,7 @@ final class SimpleSteps {
 
         @Override
         ControlFlow run(Frame frame) {
-            frame.host.end(isCommit);
+            frame.host.endTransaction(isCommit);
             return ControlFlow.NEXT;
         }
     }

@@ -5,8 +5,8 @@ import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.RowColumn;
 import dev.mainstay.sql.parse.Parser;
-import dev.mainstay.sql.routine.RoutineHost.Answer;
-import dev.mainstay.sql.routine.RoutineHost.Given;
+import dev.mainstay.sql.routine.RoutineHost.Bindings;
+import dev.mainstay.sql.routine.RoutineHost.StatementResult;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import java.util.ArrayList;
@@ -15,26 +15,26 @@ import org.jspecify.annotations.Nullable;
 
 /// The body of a SQL function. Its statements run in order, and the last one returns the result.
 ///
-/// @param formula the body as a single expression, if it is one; else null
+/// @param expression the body as a single expression, if it is one; else null
 record SqlBody(
         CompiledRoutine code,
         List<EmbeddedSql> statements,
         VariableScope names,
-        @Nullable RoutineExpression formula)
+        @Nullable RoutineExpression expression)
         implements RoutineExecutor.Body {
 
     private static final String RETURN = "RETURN ";
 
     static SqlBody of(Signature signature, CatalogView catalog) {
         var routine = signature.routine();
-        var scopes = new VariableAllocator(catalog);
+        var allocator = new VariableAllocator(catalog);
         var types = new ArrayList<Integer>();
         for (int i = 0; i < signature.types().size(); i++) {
             if (routine.parameters().get(i).isInput()) {
                 types.add(signature.types().get(i));
             }
         }
-        var names = names(routine, types, scopes);
+        var names = names(routine, types, allocator);
         var commands = new ArrayList<EmbeddedSql>();
         boolean isReturn = routine.isStandard() && routine.source().startsWith(RETURN);
         var source =
@@ -47,16 +47,16 @@ record SqlBody(
         var code =
                 new CompiledRoutine(
                         routine.name(),
-                        new SimpleSteps.Nothing(0),
+                        new SimpleSteps.NullStatement(0),
                         new VariableSlot(0, "", 0),
                         types,
                         List.of(),
                         types.size(),
                         1);
-        return new SqlBody(code, commands, names, formula(signature, commands, names, catalog));
+        return new SqlBody(code, commands, names, expression(signature, commands, names, catalog));
     }
 
-    private static @Nullable RoutineExpression formula(
+    private static @Nullable RoutineExpression expression(
             Signature signature,
             List<EmbeddedSql> commands,
             VariableScope names,
@@ -75,12 +75,12 @@ record SqlBody(
     }
 
     /// Returns the scope of the input parameters, which have these types.
-    static VariableScope names(Routine routine, List<Integer> types, VariableAllocator scopes) {
+    static VariableScope names(Routine routine, List<Integer> types, VariableAllocator allocator) {
         var names = new VariableScope(null, routine.name());
         int next = 0;
         for (var parameter : routine.parameters()) {
             if (parameter.isInput()) {
-                scopes.slot(names, parameter.name(), types.get(next++));
+                allocator.slot(names, parameter.name(), types.get(next++));
             }
         }
         return names;
@@ -92,7 +92,7 @@ record SqlBody(
             RoutineCallSite site,
             RoutineResults results,
             @Nullable Object[] arguments) {
-        if (formula == null || !compute(host, site, results, arguments)) {
+        if (expression == null || !compute(host, site, results, arguments)) {
             run(host, results, arguments);
         }
     }
@@ -105,31 +105,31 @@ record SqlBody(
             @Nullable Object[] arguments) {
         var frame = site.take(host, code, results);
         System.arraycopy(arguments, 0, frame.values, 0, arguments.length);
-        boolean isComputed = formula != null && formula.isComputed(frame);
-        if (formula != null && isComputed) {
+        boolean isComputed = expression != null && expression.isSimple(frame);
+        if (expression != null && isComputed) {
             try {
-                results.set(formula.value(frame));
+                results.set(expression.value(frame));
             } catch (SqlException e) {
                 frame.close();
                 throw explain(e, 0);
             }
         }
-        site.giveBack(frame);
+        site.release(frame);
         return isComputed;
     }
 
     private void run(RoutineHost host, RoutineResults results, @Nullable Object[] arguments) {
         var shapes = new RecordShapes(names, arguments, true);
-        var given = new Given(code.parameterTypes(), shapes, arguments);
+        var bindings = new Bindings(code.parameterTypes(), shapes, arguments);
         for (int i = 0; i < statements.size(); i++) {
             int number = i;
             host.calls().enter(_ -> line(number));
             try {
-                var answer = host.run(statements.get(i), given, false);
+                var result = host.run(statements.get(i), bindings, false);
                 boolean isLast = i == statements.size() - 1 && !results.isVoid();
-                try (var rows = answer.rows()) {
-                    if (isLast && answer.columns() != null) {
-                        take(host, results, answer);
+                try (var rows = result.rows()) {
+                    if (isLast && result.columns() != null) {
+                        take(host, results, result);
                     } else {
                         while (rows.next() != null) {}
                     }
@@ -155,18 +155,18 @@ record SqlBody(
         return "SQL function \"%s\" statement %d".formatted(code.name(), statement + 1);
     }
 
-    private void take(RoutineHost host, RoutineResults results, Answer answer) {
-        var columns = answer.columns();
+    private void take(RoutineHost host, RoutineResults results, StatementResult result) {
+        var columns = result.columns();
         if (columns == null) {
             return;
         }
         try (var frame = new Frame(host, code, results)) {
-            var row = answer.rows().next();
+            var row = result.rows().next();
             if (!results.isSet) {
                 results.set(row == null ? null : result(frame, columns, row));
                 return;
             }
-            for (; row != null; row = answer.rows().next()) {
+            for (; row != null; row = result.rows().next()) {
                 results.add(result(frame, columns, row));
             }
         }
@@ -177,9 +177,9 @@ record SqlBody(
         var results = frame.results;
         if (!results.isRow()
                 || (columns.size() == 1 && (row[0] instanceof PgRecord || row[0] == null))) {
-            return results.fit(frame, row[0], columns.getFirst().type().oid());
+            return results.coerce(frame, row[0], columns.getFirst().type().oid());
         }
         var record = RowTypes.record(RowTypes.of(columns), row.clone());
-        return results.fit(frame, record, record.typeOid());
+        return results.coerce(frame, record, record.typeOid());
     }
 }

@@ -3,7 +3,7 @@ package dev.mainstay.sql.routine;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.RowColumn;
-import dev.mainstay.sql.routine.RoutineHost.Answer;
+import dev.mainstay.sql.routine.RoutineHost.StatementResult;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,20 +41,20 @@ final class SqlStep extends RoutineStep {
 
     @Override
     ControlFlow run(Frame frame) {
-        var answer = query.run(frame, false);
-        try (var rows = answer.rows()) {
-            var columns = answer.columns();
+        var result = query.run(frame, false);
+        try (var rows = result.rows()) {
+            var columns = result.columns();
             if (into != null) {
                 if (columns == null) {
                     throw new SqlException(
                             SqlState.SYNTAX_ERROR,
                             "INTO used with a command that cannot return data");
                 }
-                take(frame, into, columns, answer);
+                take(frame, into, columns, result);
                 return ControlFlow.NEXT;
             }
             long count = 0;
-            while (next(answer) != null) {
+            while (next(result) != null) {
                 count++;
             }
             if (columns != null && !isLenient) {
@@ -65,7 +65,7 @@ final class SqlStep extends RoutineStep {
                                         + " instead.");
             }
             frame.rowCount = count;
-            if (answer.isCounted() && !title.equals("EXECUTE")) {
+            if (result.isCounted() && !title.equals("EXECUTE")) {
                 frame.set(found, count > 0);
             }
             assert rows != null;
@@ -73,21 +73,22 @@ final class SqlStep extends RoutineStep {
         return ControlFlow.NEXT;
     }
 
-    private @Nullable Object @Nullable [] next(Answer answer) {
+    private @Nullable Object @Nullable [] next(StatementResult result) {
         try {
-            return answer.rows().next();
+            return result.rows().next();
         } catch (SqlException e) {
-            throw query.explain(e);
+            throw query.addContext(e);
         }
     }
 
-    private void take(Frame frame, IntoTargets into, List<RowColumn> columns, Answer answer) {
-        @Nullable Object @Nullable [] row = next(answer);
+    private void take(
+            Frame frame, IntoTargets into, List<RowColumn> columns, StatementResult result) {
+        @Nullable Object @Nullable [] row = next(result);
         @Nullable Object @Nullable [] first = row == null ? null : row.clone();
         long count = row == null ? 0 : 1;
         boolean isDynamic = title.equals("EXECUTE");
-        boolean isSingle = into.isStrict() || (answer.isChange() && !isDynamic);
-        if (row != null && isSingle && next(answer) != null) {
+        boolean isSingle = into.isStrict() || (result.isChange() && !isDynamic);
+        if (row != null && isSingle && next(result) != null) {
             var error =
                     new SqlException(SqlState.TOO_MANY_ROWS, "query returned more than one row");
             throw isDynamic
@@ -98,7 +99,7 @@ final class SqlStep extends RoutineStep {
             throw new SqlException(SqlState.NO_DATA_FOUND, "query returned no rows");
         }
         // EXECUTE runs its query to the end, whereas SELECT INTO stops at the first row.
-        while (isDynamic && next(answer) != null) {
+        while (isDynamic && next(result) != null) {
             count++;
         }
         into.set(frame, columns, first);

@@ -43,14 +43,14 @@ final class TriggerVariables {
 
     /// Declares the variables. NEW and OLD have the type `record` while the table is unknown.
     static List<VariableSlot> add(
-            VariableAllocator scopes, VariableScope names, Signature signature) {
+            VariableAllocator allocator, VariableScope names, Signature signature) {
         int row = signature.types().isEmpty() ? Oids.RECORD : signature.types().getFirst();
         var slots = new ArrayList<VariableSlot>();
         TYPES.forEach((name, type) ->
-                slots.add(scopes.slot(names, name, type == Oids.RECORD ? row : type)));
+                slots.add(allocator.slot(names, name, type == Oids.RECORD ? row : type)));
         for (var table : signature.tables()) {
             slots.add(
-                    scopes.slot(
+                    allocator.slot(
                             names, VariableResolver.TABLE + table, signature.types().getLast()));
         }
         return slots;

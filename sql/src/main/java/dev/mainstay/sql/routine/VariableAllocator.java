@@ -16,7 +16,7 @@ final class VariableAllocator {
 
     private final CatalogView catalog;
     private int slots;
-    private int formulas;
+    private int expressions;
 
     VariableAllocator(CatalogView catalog) {
         this.catalog = catalog;
@@ -26,8 +26,8 @@ final class VariableAllocator {
         return slots;
     }
 
-    int formulas() {
-        return formulas;
+    int expressions() {
+        return expressions;
     }
 
     VariableSlot slot(VariableScope names, String name, int type) {
@@ -46,12 +46,12 @@ final class VariableAllocator {
         return slot;
     }
 
-    RoutineExpression formula(String text, VariableScope names) {
-        return new RoutineExpression(text, names, formulas++, 0, -1);
+    RoutineExpression expression(String text, VariableScope names) {
+        return new RoutineExpression(text, names, expressions++, 0, -1);
     }
 
-    RoutineExpression formula(String text, VariableScope names, int type) {
-        return new RoutineExpression(text, names, formulas++, type, -1);
+    RoutineExpression expression(String text, VariableScope names, int type) {
+        return new RoutineExpression(text, names, expressions++, type, -1);
     }
 
     /// Builds an assignment. For a scalar variable, the expression itself coerces the value.
@@ -61,8 +61,9 @@ final class VariableAllocator {
                 target.isWhole() && !slot.isRecord() && RowTypes.of(catalog, slot.type()) == null;
         var formula =
                 isFitted
-                        ? new RoutineExpression(text, names, formulas++, slot.type(), slot.typmod())
-                        : formula(text, names);
+                        ? new RoutineExpression(
+                                text, names, expressions++, slot.type(), slot.typmod())
+                        : expression(text, names);
         return new Assignment(target, formula);
     }
 

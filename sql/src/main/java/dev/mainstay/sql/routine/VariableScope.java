@@ -1,7 +1,7 @@
 package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.analyze.VariableResolver.Variable;
-import dev.mainstay.sql.ast.BlockStep.Conflict;
+import dev.mainstay.sql.ast.BlockStep.VariableConflict;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ final class VariableScope {
     private final @Nullable String label;
     private final boolean isLoop;
     private final Map<String, VariableSlot> slots = new HashMap<>();
-    private Conflict conflict = Conflict.ERROR;
+    private VariableConflict conflict = VariableConflict.ERROR;
 
     /// @param label the block's label, which can qualify its variables
     VariableScope(@Nullable VariableScope outer, @Nullable String label) {
@@ -45,11 +45,11 @@ final class VariableScope {
     }
 
     /// Sets `#variable_conflict`. Call it on the outermost scope.
-    void setConflict(Conflict conflict) {
+    void setConflict(VariableConflict conflict) {
         this.conflict = conflict;
     }
 
-    Conflict conflict() {
+    VariableConflict conflict() {
         return outer == null ? conflict : outer.conflict();
     }
 

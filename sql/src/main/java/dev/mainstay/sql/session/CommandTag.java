@@ -57,7 +57,7 @@ final class CommandTag {
                     as.objtype() == ObjectType.MATVIEW
                             ? "CREATE MATERIALIZED VIEW"
                             : as.isSelectInto() ? "SELECT INTO" : "CREATE TABLE AS";
-            case TableStmt.AlterTableStmt alter -> "ALTER " + alter.objtype().words();
+            case TableStmt.AlterTableStmt alter -> "ALTER " + alter.objtype().keywords();
             case TableStmt.IndexStmt _ -> "CREATE INDEX";
             case TableStmt.ViewStmt _ -> "CREATE VIEW";
             case TableStmt.CreateSeqStmt _ -> "CREATE SEQUENCE";
@@ -69,7 +69,7 @@ final class CommandTag {
 
     private static String of(ObjectStmt statement) {
         return switch (statement) {
-            case ObjectStmt.DropStmt drop -> "DROP " + drop.removeType().words();
+            case ObjectStmt.DropStmt drop -> "DROP " + drop.removeType().keywords();
             case ObjectStmt.RenameStmt rename -> "ALTER " + altered(rename);
             case ObjectStmt.AlterObjectSchemaStmt alter -> "ALTER " + altered(alter.objectType());
             case ObjectStmt.AlterOwnerStmt alter -> "ALTER " + altered(alter.objectType());
@@ -86,7 +86,7 @@ final class CommandTag {
                     create.isProcedure() ? "CREATE PROCEDURE" : "CREATE FUNCTION";
             case ObjectStmt.CreateTrigStmt _ -> "CREATE TRIGGER";
             case ObjectStmt.ReturnStmt _ -> "RETURN";
-            case ObjectStmt.AlterFunctionStmt alter -> "ALTER " + alter.objtype().words();
+            case ObjectStmt.AlterFunctionStmt alter -> "ALTER " + alter.objtype().keywords();
             case ObjectStmt.DoStmt _ -> "DO";
             case ObjectStmt.CreateExtensionStmt _ -> "CREATE EXTENSION";
             case ObjectStmt.CreatedbStmt _ -> "CREATE DATABASE";
@@ -109,7 +109,7 @@ final class CommandTag {
             case ATTRIBUTE -> "TYPE";
             case COLUMN, TABCONSTRAINT -> "TABLE";
             case DOMCONSTRAINT -> "DOMAIN";
-            default -> type.words();
+            default -> type.keywords();
         };
     }
 

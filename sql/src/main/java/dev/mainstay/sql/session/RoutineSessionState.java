@@ -7,13 +7,13 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
-import dev.mainstay.sql.routine.RoutineExecutor.Surroundings;
+import dev.mainstay.sql.routine.RoutineExecutor.CallEnvironment;
 import java.util.HashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Switches the session's state for the duration of a function call: its settings, the current
 /// user, and the snapshot that its statements see.
-final class RoutineSessionState implements Surroundings {
+final class RoutineSessionState implements CallEnvironment {
 
     /// Deeper nesting would overflow the thread's stack.
     private static final int DEEPEST = 200;

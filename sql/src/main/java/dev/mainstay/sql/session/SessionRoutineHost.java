@@ -62,9 +62,9 @@ final class SessionRoutineHost implements RoutineHost {
     }
 
     @Override
-    public Answer run(EmbeddedSql command, Given given, boolean isLasting) {
-        var ready = ready(command, given);
-        var compiled = ready.compiled.with(given.variables());
+    public StatementResult run(EmbeddedSql command, Bindings bindings, boolean isLasting) {
+        var ready = ready(command, bindings);
+        var compiled = ready.compiled.with(bindings.variables());
         var plan = compiled.prepared();
         if (plan != null && context.isViewFixed() && !plan.isReadOnly()) {
             throw new SqlException(
@@ -73,19 +73,19 @@ final class SessionRoutineHost implements RoutineHost {
                             + " is not allowed in a non-volatile function");
         }
         // Rows that are read later must not see later changes of the variables.
-        @Nullable Object[] values = isLasting ? given.values().clone() : given.values();
+        @Nullable Object[] values = isLasting ? bindings.values().clone() : bindings.values();
         var running = runner.start(compiled, values);
         boolean isQuery = command.statement().stmt() instanceof SelectStmt;
         boolean isChange = running.isCounted() && !isQuery;
         if (running.columns() == null) {
-            return new Answer(null, running.rows(), running.isCounted(), isChange);
+            return new StatementResult(null, running.rows(), running.isCounted(), isChange);
         }
         var rows = isLasting ? kept(running.rows()) : running.rows();
-        return new Answer(ready.columns, rows, running.isCounted(), isChange);
+        return new StatementResult(ready.columns, rows, running.isCounted(), isChange);
     }
 
     @Override
-    public void look() {
+    public void refreshSnapshot() {
         context.beginStatement(false);
     }
 
@@ -98,8 +98,8 @@ final class SessionRoutineHost implements RoutineHost {
         return kept;
     }
 
-    private Ready ready(EmbeddedSql command, Given given) {
-        var known = (Ready) command.prepared(given.values());
+    private Ready ready(EmbeddedSql command, Bindings bindings) {
+        var known = (Ready) command.prepared(bindings.values());
         if (known != null) {
             var compiled = compiler.current(known.compiled);
             if (compiled != null) {
@@ -109,10 +109,10 @@ final class SessionRoutineHost implements RoutineHost {
         var statement = command.statement();
         check(statement);
         var source = new StatementSource(command.text(), statement);
-        var compiled = compiler.compile(source, given.types(), given.variables());
+        var compiled = compiler.compile(source, bindings.types(), bindings.variables());
         var ready = new Ready(compiled.with(null), columns(compiled));
         if (compiled.isPlanned()) {
-            command.keep(ready, given.variables());
+            command.cache(ready, bindings.variables());
         }
         return ready;
     }
@@ -146,7 +146,7 @@ final class SessionRoutineHost implements RoutineHost {
     }
 
     @Override
-    public long newNumber() {
+    public long nextCursorNumber() {
         return ++numbers;
     }
 
@@ -172,7 +172,7 @@ final class SessionRoutineHost implements RoutineHost {
     }
 
     @Override
-    public void end(boolean isCommit) {
+    public void endTransaction(boolean isCommit) {
         if (savepoints > 0) {
             throw new SqlException(
                     SqlState.INVALID_TRANSACTION_TERMINATION,

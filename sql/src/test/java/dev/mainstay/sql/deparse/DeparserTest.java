@@ -48,8 +48,8 @@ class DeparserTest {
         return new Analyzer(new AnalyzerContext(CATALOG, Formats.DEFAULT)).analyze(statement);
     }
 
-    private static String show(Query query, DeparseStyle layout) {
-        return Deparser.forUsers(CATALOG, Formats.DEFAULT, layout).query(query, List.of());
+    private static String show(Query query, DeparseStyle style) {
+        return Deparser.forUsers(CATALOG, Formats.DEFAULT, style).query(query, List.of());
     }
 
     @Test

@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 /// A uniform view of all nodes that are casts: by a function, a relabeling, or text.
 ///
 /// @param typmod the typmod of the result, or -1
-record CastText(Expr argument, int type, int typmod, boolean isImplicit) {
+record CastNode(Expr argument, int type, int typmod, boolean isImplicit) {
 
     /// Returns the expression as a cast, or null if it is none.
-    static @Nullable CastText of(Expr expression) {
+    static @Nullable CastNode of(Expr expression) {
         return switch (expression) {
             case Expr.FunctionCall e
                     when e.form() == Form.EXPLICIT_CAST || e.form() == Form.IMPLICIT_CAST ->
@@ -23,8 +23,8 @@ record CastText(Expr argument, int type, int typmod, boolean isImplicit) {
         };
     }
 
-    private static CastText of(Expr argument, Expr cast, Form form) {
-        return new CastText(argument, cast.type(), cast.typmod(), form == Form.IMPLICIT_CAST);
+    private static CastNode of(Expr argument, Expr cast, Form form) {
+        return new CastNode(argument, cast.type(), cast.typmod(), form == Form.IMPLICIT_CAST);
     }
 
     static Expr withoutImplicit(Expr expression) {

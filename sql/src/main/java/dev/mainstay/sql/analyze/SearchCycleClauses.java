@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// columns that they add.
 ///
 /// @param mark,noMark the values of the cycle mark column, coerced to one type; NULL without CYCLE
-record SearchCycleAnalyzer(
+record SearchCycleClauses(
         CommonTableExpr written,
         @Nullable CteSearchClause search,
         @Nullable CteCycleClause cycle,
@@ -26,13 +26,13 @@ record SearchCycleAnalyzer(
     private static final Expr NONE = new Expr.Const(Oids.UNKNOWN, -1, null, 0);
 
     /// Analyzes the item's clauses. Returns null if it has neither.
-    static @Nullable SearchCycleAnalyzer of(QueryScope scope, CommonTableExpr written) {
+    static @Nullable SearchCycleClauses of(QueryScope scope, CommonTableExpr written) {
         var search = written.searchClause();
         var cycle = written.cycleClause();
         if (cycle == null) {
             return search == null
                     ? null
-                    : new SearchCycleAnalyzer(written, search, null, NONE, NONE);
+                    : new SearchCycleClauses(written, search, null, NONE, NONE);
         }
         var common = scope.analysis.commonType;
         var values =
@@ -41,7 +41,7 @@ record SearchCycleAnalyzer(
         int type = common.of(values, "CYCLE");
         var coerced = common.coerce(values, type, "CYCLE");
         SortOperators.comparable(scope.analysis, type, cycle.location() + 1);
-        return new SearchCycleAnalyzer(written, search, cycle, coerced.getFirst(), coerced.get(1));
+        return new SearchCycleClauses(written, search, cycle, coerced.getFirst(), coerced.get(1));
     }
 
     /// Returns the columns that the clauses append to the item.

@@ -6,13 +6,13 @@ import dev.mainstay.sql.type.Oids;
 import java.util.List;
 
 /// Writes calls in SQL's special syntax, such as `EXTRACT(year FROM d)`.
-final class SpecialText {
+final class SpecialFormText {
 
     private final SqlWriter out;
     private final Expr call;
     private final List<Expr> arguments;
 
-    private SpecialText(SqlWriter out, Expr call, List<Expr> arguments) {
+    private SpecialFormText(SqlWriter out, Expr call, List<Expr> arguments) {
         this.out = out;
         this.call = call;
         this.arguments = arguments;
@@ -21,7 +21,7 @@ final class SpecialText {
     /// Writes the call. Returns false, and writes nothing, if the function has no special syntax.
     static boolean write(
             SqlWriter out, Expr.FunctionCall call, Procedure procedure, List<Expr> arguments) {
-        return new SpecialText(out, call, arguments).write(procedure.name());
+        return new SpecialFormText(out, call, arguments).write(procedure.name());
     }
 
     private boolean write(String name) {

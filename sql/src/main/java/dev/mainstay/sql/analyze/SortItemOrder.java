@@ -8,16 +8,16 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 
 /// The sort order of one ORDER BY item: its operators, its direction, and where nulls go.
-record SortItemAnalyzer(int operator, int equality, boolean isDescending, boolean areNullsFirst) {
+record SortItemOrder(int operator, int equality, boolean isDescending, boolean areNullsFirst) {
 
-    static SortItemAnalyzer of(AnalysisState analysis, SortBy item, Expr key) {
+    static SortItemOrder of(AnalysisState analysis, SortBy item, Expr key) {
         int location = item.location() >= 0 ? item.location() + 1 : ExprLocations.of(key);
         if (item.sortbyDir() == SortBy.Dir.USING) {
             return using(analysis, item, key, location);
         }
         var order = SortOperators.sortable(analysis, key.type(), location);
         boolean isDescending = item.sortbyDir() == SortBy.Dir.DESC;
-        return new SortItemAnalyzer(
+        return new SortItemOrder(
                 isDescending ? order.greater() : order.less(),
                 order.equal(),
                 isDescending,
@@ -33,9 +33,9 @@ record SortItemAnalyzer(int operator, int equality, boolean isDescending, boolea
         };
     }
 
-    private static SortItemAnalyzer using(
+    private static SortItemOrder using(
             AnalysisState analysis, SortBy item, Expr key, int location) {
-        var operator = analysis.operations.binary(item.useOp(), key.type(), key.type(), location);
+        var operator = analysis.operators.binary(item.useOp(), key.type(), key.type(), location);
         var order = DefaultOrders.ofOperator(operator.oid());
         if (order == null) {
             throw new SqlException(
@@ -54,7 +54,7 @@ record SortItemAnalyzer(int operator, int equality, boolean isDescending, boolea
             throw SqlException.unsupported("sorting rows by their binary image").at(location);
         }
         boolean isLess = order.less() == operator.oid();
-        return new SortItemAnalyzer(
+        return new SortItemOrder(
                 operator.oid(), order.equal(), !isLess, areNullsFirst(item, !isLess));
     }
 }

@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /// Knows which aggregates are called with WITHIN GROUP.
-final class OrderedSetText {
+final class OrderedSetAggregates {
 
     private static final Set<Integer> ALL = new HashSet<>();
 
@@ -17,9 +17,9 @@ final class OrderedSetText {
         }
     }
 
-    private OrderedSetText() {}
+    private OrderedSetAggregates() {}
 
-    static boolean isOne(int function) {
+    static boolean contains(int function) {
         return ALL.contains(function);
     }
 }

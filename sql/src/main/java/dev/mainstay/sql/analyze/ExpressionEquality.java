@@ -10,9 +10,9 @@ import java.util.Objects;
 
 /// Compares analyzed expressions regardless of where and in which form they were written, for
 /// example to match ORDER BY or GROUP BY with the select list.
-final class LocationStripper {
+final class ExpressionEquality {
 
-    private LocationStripper() {}
+    private ExpressionEquality() {}
 
     /// Returns true if the expressions are equal apart from locations and the form of casts.
     static boolean areEqual(Expr a, Expr b) {
@@ -23,7 +23,9 @@ final class LocationStripper {
         }
         return mayBeEqual(a, b)
                 && CanonicalExpressions.strip(a)
-                        .equals(CanonicalExpressions.strip(QueryEquality.adopted(b, a)));
+                        .equals(
+                                CanonicalExpressions.strip(
+                                        QueryEquality.withSharedSubqueries(b, a)));
     }
 
     /// Returns a hash code that is consistent with [#areEqual].
@@ -72,18 +74,18 @@ final class LocationStripper {
     }
 
     /// Removes implicit casts from the top of an expression.
-    static Expr withoutCasts(Expr expression) {
+    static Expr withoutImplicitCasts(Expr expression) {
         return switch (expression) {
             case Expr.FunctionCall e when e.form() == Expr.Form.IMPLICIT_CAST ->
-                    withoutCasts(e.arguments().getFirst());
+                    withoutImplicitCasts(e.arguments().getFirst());
             case Expr.Relabel e when e.form() == Expr.Form.IMPLICIT_CAST ->
-                    withoutCasts(e.argument());
+                    withoutImplicitCasts(e.argument());
             case Expr.CoerceViaText e when e.form() == Expr.Form.IMPLICIT_CAST ->
-                    withoutCasts(e.argument());
+                    withoutImplicitCasts(e.argument());
             case Expr.CoerceArray e when e.form() == Expr.Form.IMPLICIT_CAST ->
-                    withoutCasts(e.argument());
+                    withoutImplicitCasts(e.argument());
             case Expr.CoerceToDomain e when e.form() == Expr.Form.IMPLICIT_CAST ->
-                    withoutCasts(e.argument());
+                    withoutImplicitCasts(e.argument());
             default -> expression;
         };
     }
