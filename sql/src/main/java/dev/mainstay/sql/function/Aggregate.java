@@ -2,23 +2,23 @@ package dev.mainstay.sql.function;
 
 import org.jspecify.annotations.Nullable;
 
-/// Makes the state of one group. `merge` and spilling are the executor's: it adds values in any
-/// order unless the call has an ORDER BY.
+/// An aggregate function: it creates the [State] of one group. Merging and spilling are left to the
+/// executor, which adds values in any order unless the call has an ORDER BY.
 @FunctionalInterface
 public interface Aggregate {
 
     State begin(CallSite call);
 
-    /// What has been added up so far. One thread.
+    /// The transition state of one group. Used by one thread.
     interface State {
 
-        /// One row's arguments; with a strict transition the executor leaves rows with a null out.
-        /// The array is used again for the next row: keep values, not the array. For an ordered-set
-        /// aggregate rows come in the order of its WITHIN GROUP.
+        /// Adds one row's arguments. If the transition function is strict, the executor skips rows
+        /// with a null. The array is reused for the next row, so keep the values and not the array.
+        /// An ordered-set aggregate gets its rows in the order of WITHIN GROUP.
         void add(@Nullable Object[] arguments);
 
-        /// The value of all rows added; may be called more than once, with rows added in between,
-        /// as window frames that grow need it.
+        /// Returns the aggregate of all rows added so far. A growing window frame calls this
+        /// repeatedly and adds rows in between.
         @Nullable Object result();
 
         /// As [#result()], with the direct arguments of an ordered-set aggregate such as
@@ -27,13 +27,13 @@ public interface Aggregate {
             return result();
         }
 
-        /// Takes a row out again that was added before, for moving window frames; false if it
-        /// cannot.
+        /// Removes a row that was added before, for a moving window frame (PostgreSQL's inverse
+        /// transition). Returns false if the state cannot do that.
         default boolean remove(@Nullable Object[] arguments) {
             return false;
         }
 
-        /// About how many bytes it holds, for `work_mem`.
+        /// Estimates the state's size in bytes, which counts against `work_mem`.
         default long bytes() {
             return 64;
         }

@@ -11,17 +11,18 @@ import org.jspecify.annotations.Nullable;
 /// PostgreSQL's built-in casts.
 public final class BuiltInCasts {
 
-    /// Functions of ours, with numbers that PostgreSQL gives to none. There an integer is an oid
-    /// without any change; here they are different objects.
+    /// Oids of two cast functions that PostgreSQL does not have, and whose oids it leaves unused.
+    /// In PostgreSQL int4 and oid are binary-coercible; here one is an `Integer` and the other a
+    /// `Long`.
     static final int INT4_TO_OID = 1;
 
     static final int OID_TO_INT4 = 2;
 
     private static final Map<Long, Cast> BUILT_IN = load();
 
-    /// @param function what converts, or 0
-    /// @param context i implicit, a in assignments, e explicit only
-    /// @param method f by function, i by text, b the value stays as it is
+    /// A row of `pg_cast`.
+    ///
+    /// @param function the oid of the conversion function, or 0
     public record Cast(
             int source, int target, int function, CastContext context, CastMethod method) {}
 

@@ -17,10 +17,11 @@ public final class BuiltInOperators {
     private final Map<Integer, Operator> byOid = new HashMap<>();
     private final Map<String, List<Operator>> byName = new HashMap<>();
 
-    /// @param kind b with two arguments, l with a right one only
+    /// A row of `pg_operator`.
+    ///
     /// @param left 0 for a prefix operator
     /// @param commutator,negator oids, or 0
-    /// @param function what it calls
+    /// @param function the oid of the function that implements the operator
     public record Operator(
             int oid,
             String name,
@@ -66,7 +67,7 @@ public final class BuiltInOperators {
         return BUILT_IN.byName.getOrDefault(name, List.of());
     }
 
-    /// The operator of exactly these types, or null.
+    /// Returns the operator with exactly these argument types, or null.
     public static @Nullable Operator exact(String name, int left, int right) {
         for (var operator : named(name)) {
             if (operator.left() == left && operator.right() == right) {

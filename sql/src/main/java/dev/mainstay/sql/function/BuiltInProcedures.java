@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// PostgreSQL's built-in functions, all 3,244 of them, whether or not they can be called here.
+/// The `pg_proc` rows of all 3,244 built-in functions of PostgreSQL, whether or not Mainstay
+/// implements them.
 public final class BuiltInProcedures {
 
     private static final int PG_CATALOG = 11;
@@ -39,7 +40,7 @@ public final class BuiltInProcedures {
         byName.computeIfAbsent(procedure.name(), _ -> new CheckedList<>()).add(procedure);
     }
 
-    /// What only casts call, so that it has no name to be found by.
+    /// Adds a function that only casts call. It cannot be looked up by name.
     private void addCast(int oid, String name, int from, int to, String source) {
         nameless.put(
                 oid,
@@ -66,7 +67,7 @@ public final class BuiltInProcedures {
         return named == null ? BUILT_IN.nameless.get(oid) : named;
     }
 
-    /// The function that must exist, because an analyzed expression names it.
+    /// Returns a function that must exist, because an analyzed expression refers to it.
     public static Procedure get(int oid) {
         return Objects.requireNonNull(of(oid), () -> "no function " + oid);
     }
@@ -75,7 +76,7 @@ public final class BuiltInProcedures {
         return BUILT_IN.byName.getOrDefault(name, List.of());
     }
 
-    /// Without those of extensions.
+    /// Returns all built-in functions except those of extensions.
     public static Collection<Procedure> all() {
         return BUILT_IN.byOid.values().stream()
                 .filter(procedure -> Extensions.of(procedure.oid()) == null)
@@ -112,7 +113,7 @@ public final class BuiltInProcedures {
                 .toList();
     }
 
-    /// Built-in defaults have no comma inside.
+    /// Splits the list at commas, which is safe because no built-in default contains one.
     private static List<String> defaults(@Nullable String list, int count) {
         if (list == null || count == 0) {
             return List.of();
@@ -122,7 +123,8 @@ public final class BuiltInProcedures {
         return parts;
     }
 
-    /// Whether a type's text form depends on no setting: its input or output function says so.
+    /// Returns true if the type's input or output function is immutable, so that the text form
+    /// depends on no setting.
     public static boolean isTextFixed(PgType type, String direction) {
         for (var separator : new String[] {"", "_"}) {
             var found = named(type.name() + separator + direction);

@@ -5,11 +5,12 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
-/// Implementations by PostgreSQL's name for them: `prosrc` of `pg_proc`; for functions whose body
-/// is SQL there, `#` and the oid; for aggregates the oid alone.
+/// The registry of function implementations. The key is `pg_proc.prosrc`, the name of PostgreSQL's
+/// C function. A function that PostgreSQL writes in SQL has `#` and its oid as the key, and an
+/// aggregate has its oid.
 ///
-/// Each area registers its own in a class with a static `register(Builtins)`, which a [Library]
-/// calls.
+/// Each area registers its functions in a class with a static `register(Builtins)`, which a
+/// [Library] calls.
 public final class Builtins {
 
     private static final Builtins ALL = all();
@@ -32,7 +33,7 @@ public final class Builtins {
         return builtins;
     }
 
-    /// Functions of other packages, found as a service.
+    /// Registers the functions of other packages. Found by `ServiceLoader`.
     public interface Library {
         void register(Builtins builtins);
     }
@@ -73,7 +74,7 @@ public final class Builtins {
         return this;
     }
 
-    /// One that serves as long as nobody has a better one.
+    /// Registers a fallback, which is used only if no other aggregate is registered for the oid.
     public Builtins simpleAggregate(int oid, Aggregate aggregate) {
         simpleAggregates.put(oid, aggregate);
         return this;

@@ -7,14 +7,15 @@ import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Texts;
 import java.util.List;
 
-/// The place from which a function is called: what a polymorphic or a session-dependent one needs
-/// to know beyond its arguments. One object per expression and execution.
+/// The context of a function call, like PostgreSQL's `FunctionCallInfo`: what a polymorphic or
+/// session-dependent function needs besides its arguments. There is one object per expression and
+/// execution.
 ///
-/// @param argumentTypes as resolved, never polymorphic or unknown
-/// @param resultType as resolved
-/// @param isVariadic whether the last argument is an array that stands for many: `VARIADIC array`
-///   in the call of a function with `VARIADIC "any"`
-/// @param columns of the rows that are wanted, if the query says them: `f() AS t(a int)`
+/// @param argumentTypes the resolved types, never polymorphic or unknown
+/// @param resultType the resolved type
+/// @param isVariadic true if the call passes `VARIADIC array` to a function declared `VARIADIC
+///   "any"`
+/// @param columns the column definition list, if the query has one: `f() AS t(a int)`
 public record CallSite(
         Env env,
         List<PgType> argumentTypes,
@@ -34,12 +35,12 @@ public record CallSite(
         return argumentTypes.get(index);
     }
 
-    /// A value as output shows it.
+    /// Formats a value as its type's output function does.
     public String format(PgType type, Object value) {
         return type.codec().format(value, env.formats());
     }
 
-    /// A value cast to text, which for bool, char(n) and inet differs from its output.
+    /// Casts a value to text. For bool, char(n) and inet the result differs from [#format].
     public String toText(PgType type, Object value) {
         return switch (type.oid()) {
             case Oids.BOOL -> (boolean) value ? "true" : "false";

@@ -6,10 +6,11 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 
-/// What types read and write, as functions of SQL: `int4in`, `int4out`, `int8send`, `uuid_send`.
+/// Exposes the types' input, output and send functions to SQL: `int4in`, `int4out`, `int8send`,
+/// `uuid_send`.
 final class CodecFunctions {
 
-    /// These need to be told the type.
+    /// Input functions that need the target type as an argument, and are not registered.
     private static final Set<String> POLYMORPHIC_INPUT =
             Set.of("array_in", "record_in", "enum_in", "range_in", "multirange_in", "domain_in");
 

@@ -16,10 +16,11 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The six comparison operators and the btree support function of each type, made from its order.
+/// Derives the six comparison operators and the btree support function of each type from the type's
+/// ordering.
 public final class ComparisonFunctions {
 
-    /// Negative, zero or positive, as a `Comparator` says it.
+    /// Compares like a `Comparator`: negative, zero or positive.
     @FunctionalInterface
     public interface Order {
         int compare(Object a, Object b);
@@ -62,7 +63,8 @@ public final class ComparisonFunctions {
         return integer(value) & 0xFFFF_FFFFL;
     }
 
-    /// Whether not even their texts differ, as those of `1.0` and `1.00` do.
+    /// Returns true if two rows have the same binary form. `1.0` and `1.00` are equal, but their
+    /// images differ.
     private static boolean isSameImage(@Nullable Object a, @Nullable Object b) {
         var codec = Types.get(Oids.RECORD).codec();
         return Arrays.equals(codec.encode(row(a)), codec.encode(row(b)));
@@ -93,7 +95,8 @@ public final class ComparisonFunctions {
         addAll(builtins, "numeric_", "numeric_cmp", Oids.NUMERIC);
     }
 
-    /// By hand, as the next one, because filters spend their time here.
+    /// The int4 and int8 operators are written out, because filters spend most of their time in
+    /// them.
     private static void registerInt4(Builtins builtins) {
         builtins.two("int4eq", (_, a, b) -> int4(a) == int4(b))
                 .two("int4ne", (_, a, b) -> int4(a) != int4(b))
@@ -136,7 +139,8 @@ public final class ComparisonFunctions {
         add(builtins, prefix, "", support, Types.get(type).codec()::compare);
     }
 
-    /// All operators: those named `before` + `eq` and so on + `after`, and the support function.
+    /// Registers the six operators, named `before + "eq" + after` and so on, and the support
+    /// function.
     public static void add(
             Builtins builtins, String before, String after, String support, Order order) {
         equality(builtins, before, after, order);

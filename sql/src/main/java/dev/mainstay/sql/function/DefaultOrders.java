@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The operators that sort and compare values, by PostgreSQL's default operator classes. Ask for
-/// what a type is compared as: `text` for varchar, `anyarray` for arrays, `anyenum`, `record`.
+/// The sort and equality operators of PostgreSQL's default operator classes. Look up the type that
+/// values are compared as: `text` for varchar, `anyarray` for arrays, `anyenum`, `record`.
 public final class DefaultOrders {
 
     private static final int BTREE = 403;
@@ -21,7 +21,8 @@ public final class DefaultOrders {
         BY_OPERATOR = byOperator(operators);
     }
 
-    /// Operators' oids. A type that can only be compared for equality has 0 for the others.
+    /// The oids of a type's `<`, `=` and `>`. A type that has only equality has 0 for the other
+    /// two.
     public record Order(int less, int equal, int greater) {}
 
     private DefaultOrders() {}
@@ -30,7 +31,8 @@ public final class DefaultOrders {
         return BY_TYPE.get(type);
     }
 
-    /// The order of any btree family in which the operator is `<` or `>`; null if there is none.
+    /// Returns the operators of a btree family in which `operator` is `<` or `>`, or null if there
+    /// is no such family.
     public static @Nullable Order ofOperator(int operator) {
         return BY_OPERATOR.get(operator);
     }

@@ -7,10 +7,11 @@ import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.type.Formats;
 import org.jspecify.annotations.Nullable;
 
-/// The session and statement in which a function runs.
+/// Gives a function access to the session and the statement that it runs in.
 public interface Env {
 
-    /// How values are read and written as text; `nowMicros` is the start of the transaction.
+    /// Returns the settings for text input and output. Their `nowMicros` is the start of the
+    /// transaction.
     Formats formats();
 
     /// The start of the statement, in microseconds since 2000-01-01 UTC.
@@ -19,25 +20,25 @@ public interface Env {
     /// The catalog as the statement sees it.
     CatalogView catalog();
 
-    /// From now on the catalog is this one: for DDL, whose changes no view has yet. Until the
-    /// statement is over.
+    /// Makes [#catalog] return `changed` until the statement ends. DDL needs this, because no read
+    /// view contains its changes yet.
     default void show(CatalogView changed) {}
 
-    /// Uniform in [0, 1); follows `setseed`.
+    /// Returns a uniform random number in [0, 1), from the generator that `setseed` seeds.
     double random();
 
     void seed(double value);
 
-    /// A setting as SHOW prints it, or null if there is none of that name.
+    /// Returns a setting as SHOW prints it, or null if no setting has that name.
     @Nullable String setting(String name);
 
-    /// Whether the session applies changes that were checked elsewhere, so that ordinary triggers
-    /// and foreign keys rest.
+    /// Returns true if `session_replication_role` is `replica`. Ordinary triggers and foreign key
+    /// checks then do not fire.
     default boolean isReplicaSession() {
         return "replica".equals(setting("session_replication_role"));
     }
 
-    /// As SET does, null being the default; answers the new value.
+    /// Changes a setting as SET does, and returns the new value. A null value means the default.
     String set(String name, @Nullable String value, boolean isLocal);
 
     SessionServices session();
@@ -48,10 +49,9 @@ public interface Env {
 
     TriggerCalls triggers();
 
-    /// Tells the client something beside the answer, as `NOTICE: table "t" does not exist,
-    /// skipping`.
+    /// Sends the client a notice, such as `NOTICE: table "t" does not exist, skipping`.
     default void tell(Notice notice) {}
 
-    /// Throws 57014 once the statement is cancelled; for functions that take long.
+    /// Throws 57014 if the statement has been cancelled. Long-running functions call this.
     void checkCancelled();
 }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The extensions that CREATE EXTENSION knows. Their functions are built in, and can be called once
-/// the extension is there, in its schema.
+/// The extensions that CREATE EXTENSION can install. Their functions are built in, and become
+/// visible in the extension's schema once it is installed.
 public final class Extensions {
 
     /// @param oid of the extension, the same in all databases
@@ -32,7 +32,8 @@ public final class Extensions {
                             "1.10",
                             "track execution statistics of all SQL statements executed"));
 
-    /// What Mainstay adds to PostgreSQL's catalog, told as an extension so that dumps leave it out.
+    /// Mainstay's additions to PostgreSQL's catalog. They are presented as an extension so that
+    /// `pg_dump` leaves them out.
     public static final Extension OWN =
             new Extension(13_310, "mainstay", BuiltInObjects.HA, BuiltInObjects.SUPERUSER, "1.0");
 
@@ -60,7 +61,7 @@ public final class Extensions {
 
     private Extensions() {}
 
-    /// All that `pg_available_extensions` lists, the preinstalled ones included.
+    /// Returns the rows of `pg_available_extensions`, including the preinstalled extensions.
     public static List<Available> all() {
         var all = new CheckedList<>(ALL);
         for (var extension : PREINSTALLED) {
@@ -73,7 +74,7 @@ public final class Extensions {
         return all;
     }
 
-    /// All that `pg_extension` lists.
+    /// Returns the rows of `pg_extension`.
     public static List<Extension> installed(CatalogView catalog) {
         var installed = new CheckedList<>(PREINSTALLED);
         for (var available : ALL) {
@@ -94,12 +95,12 @@ public final class Extensions {
         return null;
     }
 
-    /// The extension that brings a function; null for all others.
+    /// Returns the extension that a function belongs to, or null.
     public static @Nullable Available of(int function) {
         return BY_FUNCTION.get(function);
     }
 
-    /// The schema in which a function can be found, 0 if its extension is not installed.
+    /// Returns the oid of a function's schema, or 0 if the function's extension is not installed.
     public static int namespace(Procedure procedure, CatalogView catalog) {
         var available = of(procedure.oid());
         if (available == null) {
@@ -109,7 +110,7 @@ public final class Extensions {
         return installed == null ? 0 : installed.namespace();
     }
 
-    /// What an extension brings.
+    /// Returns the oids of an extension's functions.
     public static List<Integer> functions(int extension) {
         return BY_FUNCTION.entrySet().stream()
                 .filter(entry -> entry.getValue().oid() == extension)

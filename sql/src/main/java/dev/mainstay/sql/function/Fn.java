@@ -3,10 +3,10 @@ package dev.mainstay.sql.function;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/// What a function does. The caller respects strictness as the catalog says: a strict function
-/// never sees a null argument. Arguments and results are values as `sql.type` describes them; a
-/// VARIADIC parameter comes as one [dev.mainstay.sql.type.PgArray], unless it is `VARIADIC "any"`:
-/// then the arguments come one by one.
+/// The implementation of a function. The caller enforces strictness as the catalog declares it, so
+/// a strict function never sees a null argument. Arguments and results are the Java values that
+/// `sql.type` describes. A VARIADIC parameter arrives as one [dev.mainstay.sql.type.PgArray],
+/// except that the arguments of `VARIADIC "any"` arrive one by one.
 public sealed interface Fn {
 
     @FunctionalInterface
@@ -24,7 +24,7 @@ public sealed interface Fn {
         @Nullable Object call(CallSite call, @Nullable Object a, @Nullable Object b);
     }
 
-    /// Any number of arguments.
+    /// A function with any number of arguments.
     @FunctionalInterface
     non-sealed interface Many extends Fn {
         @Nullable Object call(CallSite call, @Nullable Object[] arguments);

@@ -8,7 +8,7 @@ import dev.mainstay.sql.type.PgArray;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Functions for values of any type, and random ones.
+/// Functions that accept any type (`pg_typeof`, `num_nulls`), and the random functions.
 final class GeneralFunctions {
 
     private GeneralFunctions() {}

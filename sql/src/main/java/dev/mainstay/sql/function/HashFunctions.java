@@ -8,11 +8,11 @@ import dev.mainstay.sql.type.Types;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The hash functions of PostgreSQL's types, with PostgreSQL's numbers: people store them, and
-/// spread rows by them.
+/// The hash functions of PostgreSQL's types. They return the same values as in PostgreSQL, because
+/// users store hashes and distribute rows by them.
 public final class HashFunctions {
 
-    /// Types with a support function of their own, and what it is called.
+    /// The name of each hash support function, and the type that it hashes.
     private static final Object[][] SUPPORT = {
         {"hashint2", Oids.INT2},
         {"hashint4", Oids.INT4},
@@ -51,19 +51,19 @@ public final class HashFunctions {
             builtins.one(source, (_, a) -> hash(type, a))
                     .two(extended, (_, a, b) -> hash(type, a, int8(b)));
         }
-        // These take several types.
+        // These functions are shared by several types.
         builtins.one("hashchar", (call, a) -> hash(call.argumentType(0), a))
                 .two("hashcharextended", (call, a, b) -> hash(call.argumentType(0), a, int8(b)))
                 .one("hashenum", (call, a) -> hash(call.argumentType(0), a))
                 .two("hashenumextended", (call, a, b) -> hash(call.argumentType(0), a, int8(b)));
     }
 
-    /// The 32-bit hash that PostgreSQL's default operator class gives.
+    /// Returns the 32-bit hash of PostgreSQL's default operator class.
     public static int hash(PgType type, @Nullable Object value) {
         return (int) new ValueHash(null).of(type, Objects.requireNonNull(value));
     }
 
-    /// The 64-bit hash; with the seed 0 its lower half is [#hash(PgType, Object)].
+    /// Returns the 64-bit hash. With seed 0 its lower half equals [#hash(PgType, Object)].
     public static long hash(PgType type, @Nullable Object value, long seed) {
         return new ValueHash(seed).of(type, Objects.requireNonNull(value));
     }

@@ -4,7 +4,8 @@ import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 
-/// PostgreSQL's 32-bit hash of a jsonb: that of its keys and scalars, one after the other.
+/// PostgreSQL's 32-bit hash of a jsonb value, which combines the hashes of its keys and scalars in
+/// order.
 final class JsonHash {
 
     private static final int ARRAY = 0x4000_0000;

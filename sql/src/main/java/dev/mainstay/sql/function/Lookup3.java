@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function;
 
-/// Bob Jenkins' hash of bytes, third version, as PostgreSQL starts and ends it.
+/// Bob Jenkins' `lookup3` hash, with the initialization and finalization of PostgreSQL's
+/// `hash_bytes`.
 final class Lookup3 {
 
     private int a;
@@ -31,7 +32,7 @@ final class Lookup3 {
         int rest = bytes.length - at;
         state.a += word(bytes, at, Math.min(rest, 4));
         state.b += word(bytes, at + 4, Math.clamp(rest - 4, 0, 4));
-        // The lowest byte of this one belongs to the length.
+        // The lowest byte of c is reserved for the length.
         state.c += word(bytes, at + 8, Math.clamp(rest - 8, 0, 3)) << 8;
         return state.end();
     }

@@ -15,8 +15,8 @@ import dev.mainstay.sql.type.Types;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// Names of types and other objects, and what names mean: by the session's
-/// [dev.mainstay.sql.type.ObjectNames].
+/// Functions that convert between object names and oids, such as `format_type` and `to_regclass`.
+/// They use the session's [dev.mainstay.sql.type.ObjectNames].
 final class NameFunctions {
 
     private NameFunctions() {}
@@ -68,9 +68,9 @@ final class NameFunctions {
         builtins.one(source, (call, a) -> find(call, type, text(a)));
     }
 
-    /// Null for what does not exist, or is not the only one of its name.
+    /// Returns the object's oid, or null if the object does not exist or the name is ambiguous.
     private static @Nullable Object find(CallSite call, int type, String name) {
-        // Other than in a cast a number is no oid here.
+        // Unlike a cast, these functions do not read a number as an oid.
         boolean isNumber = !name.isEmpty() && name.chars().allMatch(c -> c >= '0' && c <= '9');
         try {
             return read(call, type, isNumber ? '"' + name + '"' : name);

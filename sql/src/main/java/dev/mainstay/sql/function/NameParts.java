@@ -9,14 +9,14 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Types;
 import org.jspecify.annotations.Nullable;
 
-/// `parse_ident`: a qualified name taken apart.
+/// Splits a qualified name into its identifiers, for `parse_ident`.
 final class NameParts {
 
     private final String name;
     private final boolean isStrict;
     private int at;
 
-    /// @param isStrict whether anything behind the name is an error
+    /// @param isStrict whether text after the name is an error
     NameParts(String name, boolean isStrict) {
         this.name = name;
         this.isStrict = isStrict;

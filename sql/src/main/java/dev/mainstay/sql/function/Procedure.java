@@ -7,14 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /// A function, aggregate, window function or procedure, as `pg_proc` describes it.
 ///
-/// @param kind f function, a aggregate, w window function, p procedure
-/// @param volatility i immutable, s stable, v volatile
 /// @param variadic the element type of a VARIADIC parameter, 2276 for "any", or 0
-/// @param allTypes of all parameters, OUT ones included; empty if all are IN
-/// @param modes one letter a parameter of `allTypes` (i o b v t); empty if all are IN
-/// @param names empty where parameters have none
-/// @param defaults SQL of the last IN parameters' defaults, in order
-/// @param source see [Builtins]
+/// @param allTypes the types of all parameters, including OUT; empty if all are IN
+/// @param modes one letter (i o b v t) for each of `allTypes`; empty if all are IN
+/// @param names empty if the parameters have no names
+/// @param defaults the SQL of the last IN parameters' defaults, in order
+/// @param source the key in [Builtins]
 public record Procedure(
         int oid,
         int namespace,

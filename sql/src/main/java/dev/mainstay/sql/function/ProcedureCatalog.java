@@ -12,10 +12,10 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// All functions that can be called: PostgreSQL's own, and those that users made.
+/// Looks up functions, both built-in and user-defined.
 public final class ProcedureCatalog {
 
-    /// The key under which [CatalogView#derived] has what was made of them.
+    /// The key under which [CatalogView#derived] caches the user-defined functions.
     private static final String DERIVED = "routines";
 
     private ProcedureCatalog() {}
@@ -33,7 +33,7 @@ public final class ProcedureCatalog {
         return routine == null ? null : procedure(catalog, routine);
     }
 
-    /// The function that must exist, because an analyzed expression names it.
+    /// Returns a function that must exist, because an analyzed expression refers to it.
     public static Procedure get(CatalogView catalog, int oid) {
         return Objects.requireNonNull(of(catalog, oid), () -> "no function " + oid);
     }
@@ -55,7 +55,7 @@ public final class ProcedureCatalog {
                 routine.oid(), _ -> procedure(routine, element(catalog, routine)));
     }
 
-    /// The type of a VARIADIC parameter's elements, or 0.
+    /// Returns the element type of the VARIADIC parameter, or 0.
     private static int element(CatalogView catalog, Routine routine) {
         for (var parameter : routine.parameters()) {
             if (parameter.mode() == ParameterMode.VARIADIC) {

@@ -3,15 +3,15 @@ package dev.mainstay.sql.function;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/// Runs functions that users made. The caller respects strictness, as for [Fn].
+/// Runs user-defined functions. The caller enforces strictness, as for [Fn].
 public interface RoutineCalls {
 
-    /// What such functions have in the place of [Procedure#source].
+    /// The [Procedure#source] of every user-defined function.
     String SOURCE = "routine";
 
     @Nullable Object value(Procedure routine, CallSite call, @Nullable Object[] arguments);
 
-    /// Of a function that returns a set; see [Fn.Rows].
+    /// Calls a set-returning function; see [Fn.Rows].
     Iterator<@Nullable Object> rows(Procedure routine, CallSite call, @Nullable Object[] arguments);
 
     static Fn function(Procedure routine) {

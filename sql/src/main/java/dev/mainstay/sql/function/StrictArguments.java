@@ -7,7 +7,7 @@ import dev.mainstay.sql.type.PgRecord;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Arguments of strict functions by their Java types: such a function never sees null.
+/// Casts the arguments of strict functions, which are never null, to their Java types.
 public final class StrictArguments {
 
     private StrictArguments() {}
@@ -24,12 +24,12 @@ public final class StrictArguments {
         return (int) Objects.requireNonNull(value);
     }
 
-    /// Also oid and its like, and whatever else is a `Long`.
+    /// Also reads oid and every other type whose values are `Long`s.
     public static long int8(@Nullable Object value) {
         return (long) Objects.requireNonNull(value);
     }
 
-    /// Any of the integer types.
+    /// Reads an int2, int4 or int8.
     public static long integer(@Nullable Object value) {
         return ((Number) Objects.requireNonNull(value)).longValue();
     }

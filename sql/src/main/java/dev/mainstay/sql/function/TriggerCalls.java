@@ -7,16 +7,15 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the functions of triggers.
+/// Runs trigger functions.
 public interface TriggerCalls {
 
-    /// Answers what the function returns: for a trigger BEFORE a row the row to write, or null if
-    /// it shall be left alone.
+    /// Calls a trigger's function and returns its result. For a BEFORE ROW trigger that is the row
+    /// to write, or null to skip the row.
     ///
-    /// @param event i INSERT, u UPDATE, d DELETE, t TRUNCATE
-    /// @param before null where there is none, as for a new row or a whole statement; `now`
-    ///   likewise
-    /// @param changes for a trigger that names them as tables, else null
+    /// @param before OLD; null for an insert and for a statement trigger
+    /// @param now NEW; null for a delete and for a statement trigger
+    /// @param changes the transition tables, or null if the trigger declares none
     @Nullable PgRecord call(
             Relation table,
             Trigger trigger,
@@ -25,7 +24,7 @@ public interface TriggerCalls {
             @Nullable PgRecord now,
             @Nullable Changes changes);
 
-    /// All rows that a statement changed, as arrays.
+    /// The transition tables: all rows that a statement changed, as arrays.
     interface Changes {
 
         PgArray before();
@@ -33,6 +32,6 @@ public interface TriggerCalls {
         PgArray now();
     }
 
-    /// How many triggers' functions run, each because of a change that the one before made.
+    /// Returns how deeply trigger calls are nested, as `pg_trigger_depth()` does.
     int depth();
 }

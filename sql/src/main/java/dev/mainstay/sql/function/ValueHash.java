@@ -22,9 +22,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Hashes values from the bytes that PostgreSQL has in memory.
+/// Hashes a value by the bytes that PostgreSQL would hold in memory for it.
 ///
-/// @param seed of the 64-bit hash; null asks for the 32-bit one
+/// @param seed the seed of the 64-bit hash, or null for the 32-bit hash
 record ValueHash(@Nullable Long seed) {
 
     long of(PgType type, Object value) {
@@ -65,7 +65,7 @@ record ValueHash(@Nullable Long seed) {
         };
     }
 
-    /// In microseconds, with months of 30 days.
+    /// Returns the interval's length in microseconds, counting a month as 30 days.
     private static long length(Interval interval) {
         long days = interval.months() * 30L + interval.days();
         return days * 86_400_000_000L + interval.micros();
@@ -91,7 +91,7 @@ record ValueHash(@Nullable Long seed) {
         return value.isEmpty() ? 0 : (byte) value.charAt(0);
     }
 
-    /// As int4 does where both hold the same number.
+    /// Hashes an int8 so that it agrees with an int4 of the same value.
     private long big(long value) {
         int low = (int) value;
         int high = (int) (value >> 32);
@@ -113,7 +113,7 @@ record ValueHash(@Nullable Long seed) {
         if (value.signum() == 0) {
             return seed == null ? -1 : seed - 1;
         }
-        // The wire's form has the same groups of digits, the other way round.
+        // The binary wire format has the same digit groups, but big-endian.
         var in = ByteBuffer.wrap(new NumericCodec().encode(value));
         int groups = in.getShort();
         int weight = in.getShort();
@@ -133,7 +133,7 @@ record ValueHash(@Nullable Long seed) {
         return bytes(bytes.array());
     }
 
-    /// Both halves of the block, then the row.
+    /// Hashes both halves of the block number, then the row number.
     private long tid(long tid) {
         return bytes(
                 ByteBuffer.allocate(6)
@@ -144,7 +144,7 @@ record ValueHash(@Nullable Long seed) {
                         .array());
     }
 
-    /// Family, size of the network, address.
+    /// Hashes the family, the prefix length and the address.
     private long inet(Inet inet) {
         int length = inet.address().length;
         return bytes(

@@ -1,12 +1,21 @@
-/// The built-in functions, operators, casts and aggregates: what PostgreSQL's catalog says of them
-/// (`BuiltInProcedures`, `BuiltInOperators`, `BuiltInCasts`), and what they do ([Builtins]).
+/// The built-in functions, operators, casts and aggregates. Start at [Builtins], the registry of
+/// implementations; the subpackages hold most of them.
 ///
-/// A function finds its implementation by the name of PostgreSQL's C function (`prosrc`, as
-/// `int4pl`); one that has none is known, resolved as PostgreSQL does, and answers 0A000 when it is
-/// called. Implementations are pure but for what they ask of their [CallSite]. Any thread.
+/// An implementation is registered under the name of PostgreSQL's C function (`prosrc`, such as
+/// `int4pl`). A function without an implementation is still resolved as in PostgreSQL, and fails
+/// with 0A000 when it is called. Implementations are pure except for what they get from their
+/// [CallSite], and may run on any thread.
 ///
-/// Casts to and from the reg* types need no function: their codecs read and write names by
-/// `Formats.names()`, which [Env#formats] must carry.
+/// Casts to and from the reg* types need no function: their codecs convert names through
+/// `Formats.names()`, which [Env#formats] must supply.
+///
+/// - Catalog data: [BuiltInProcedures], [BuiltInOperators], [BuiltInCasts], [DefaultOrders],
+///   [Extensions], [Procedure], [ProcedureCatalog].
+/// - Calling convention: [Fn], [Aggregate], [CallSite], [RowColumn], [Env], [StrictArguments],
+///   [RoutineCalls], [TriggerCalls].
+/// - Functions for all types: [CodecFunctions], [ComparisonFunctions], [GeneralFunctions],
+///   [NameFunctions] with [NameParts], and [HashFunctions] with [ValueHash], [JsonHash] and
+///   [Lookup3].
 @NullMarked
 package dev.mainstay.sql.function;
 

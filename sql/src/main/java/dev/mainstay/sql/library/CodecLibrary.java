@@ -5,7 +5,7 @@ import dev.mainstay.sql.type.json.JsonCodecs;
 import dev.mainstay.sql.type.json.path.JsonPathCodec;
 import dev.mainstay.sql.type.time.TimeCodecs;
 
-/// All codecs that packages of their own have.
+/// Registers the codecs of the subpackages of `sql.type`.
 public final class CodecLibrary implements Codecs.Library {
 
     @Override

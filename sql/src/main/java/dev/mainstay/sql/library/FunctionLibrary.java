@@ -16,7 +16,7 @@ import dev.mainstay.sql.function.session.SessionFunctions;
 import dev.mainstay.sql.function.time.TimeFunctions;
 import dev.mainstay.sql.system.function.CatalogFunctions;
 
-/// All functions that packages of their own have.
+/// Registers the functions that are implemented outside the package `sql.function` itself.
 public final class FunctionLibrary implements Builtins.Library {
 
     @Override

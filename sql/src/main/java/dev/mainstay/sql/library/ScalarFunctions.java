@@ -34,7 +34,8 @@ import dev.mainstay.sql.function.text.TextCasts;
 import dev.mainstay.sql.function.text.TextFunctions;
 import dev.mainstay.sql.function.text.UnicodeFunctions;
 
-/// The areas of numbers, text, bytes, arrays and aggregates.
+/// Registers the functions for numbers, text, bytes, networks, ranges, regular expressions and
+/// arrays, and the aggregates.
 final class ScalarFunctions {
 
     private ScalarFunctions() {}

@@ -1,5 +1,6 @@
-/// The lists of all built-in functions and types, which `sql.function` and `sql.type` find as
-/// services: so that these two need not know the packages built on them. One line for each area.
+/// Lists every area of built-in functions ([FunctionLibrary]) and types ([CodecLibrary]), one line
+/// each. `sql.function` and `sql.type` find the lists by `ServiceLoader`, so they do not depend on
+/// the packages that are built on them.
 @NullMarked
 package dev.mainstay.sql.library;
 

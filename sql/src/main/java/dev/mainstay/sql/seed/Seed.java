@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What PostgreSQL's catalog says of its built-in objects: one table a resource, in COPY's text
-/// form with a header line. Mainstay's own objects follow, from `own/`, with the same columns.
+/// The built-in rows of one PostgreSQL catalog table, read from a resource in COPY's text format
+/// with a header line. The rows of Mainstay's own objects follow from the resource of the same name
+/// in `own/`, which has the same columns.
 public final class Seed {
 
     private final Map<String, Integer> columns = new HashMap<>();
@@ -22,7 +23,7 @@ public final class Seed {
 
     private Seed() {}
 
-    /// @param table as `pg_type`
+    /// Loads a table, such as `pg_type`.
     public static Seed of(String table) {
         var seed = new Seed();
         var resource = table + ".tsv";
@@ -122,7 +123,7 @@ public final class Seed {
             return text(column).charAt(0);
         }
 
-        /// An oidvector (`23 25`) or an array (`{23,25}`); empty for NULL.
+        /// Parses an oidvector (`23 25`) or an array (`{23,25}`). NULL gives an empty list.
         public List<Integer> oids(String column) {
             var text = optional(column);
             if (text == null) {

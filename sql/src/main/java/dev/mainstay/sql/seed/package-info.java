@@ -1,5 +1,5 @@
-/// PostgreSQL 15's built-in objects as data: the rows of its catalog, one resource a table. Facts
-/// only; what they mean is said by `sql.type`, `sql.function` and `sql.catalog`.
+/// The built-in rows of PostgreSQL 15's catalog, one resource per table, and [Seed], which reads
+/// them. `sql.type`, `sql.function` and `sql.catalog` interpret the rows.
 @NullMarked
 package dev.mainstay.sql.seed;
 

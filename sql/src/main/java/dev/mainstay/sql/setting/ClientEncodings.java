@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The encodings in which a client may speak. The server's own is UTF8.
+/// The supported values of `client_encoding`. The server encoding is always UTF8.
 public final class ClientEncodings {
 
     private static final Map<String, String> CANONICAL = new HashMap<>();
@@ -57,7 +57,7 @@ public final class ClientEncodings {
         }
     }
 
-    /// PostgreSQL's name of an encoding, however it is written, or null.
+    /// Returns PostgreSQL's name for an encoding or one of its aliases, or null if it is unknown.
     public static @Nullable String canonical(String name) {
         return CANONICAL.get(clean(name));
     }

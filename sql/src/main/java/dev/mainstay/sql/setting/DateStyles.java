@@ -5,12 +5,13 @@ import dev.mainstay.sql.type.Formats;
 import java.util.List;
 import java.util.Locale;
 
-/// `DateStyle`: how dates are written, and how ambiguous ones are read.
+/// Parses `DateStyle`, which sets the output format of dates and the field order of ambiguous
+/// input.
 final class DateStyles {
 
     private DateStyles() {}
 
-    /// The new value by words such as `sql, dmy`; what they leave open stays as in `present`.
+    /// Parses a value such as `sql, dmy`. A part that the text omits keeps its current value.
     static String read(String name, String text, String present) {
         String style = "";
         String order = "";

@@ -4,7 +4,7 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 
-/// A pg_lsn as parameters have it: 0 is written as nothing.
+/// Parses and prints settings that hold a pg_lsn. The empty string stands for 0.
 public final class LsnSetting {
 
     private LsnSetting() {}

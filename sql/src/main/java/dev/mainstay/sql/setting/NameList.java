@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// A comma-separated list of names, as `search_path` holds: unquoted ones are folded to lower case.
+/// A comma-separated list of identifiers, as in `search_path`. Unquoted names are folded to lower
+/// case.
 public final class NameList {
 
     private NameList() {}
 
-    /// The names, or null where the text is no list.
+    /// Returns the names, or null if the list's syntax is invalid.
     public static @Nullable List<String> parse(String text) {
         var names = new CheckedList<String>();
         int i = skipBlanks(text, 0);
@@ -77,7 +78,7 @@ public final class NameList {
         return Character.isWhitespace(text.charAt(i));
     }
 
-    /// The name as it must be written in a list, with quotes where it needs them.
+    /// Quotes a name for use in a list, if it needs quotes.
     static String quote(String name) {
         boolean isPlain = !name.isEmpty() && !Character.isDigit(name.charAt(0));
         for (int i = 0; i < name.length() && isPlain; i++) {

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.setting;
 
-/// Which PostgreSQL this server behaves like. Clients choose their catalog queries by it.
+/// The PostgreSQL version that this server reports. Clients choose their catalog queries by it.
 public final class ServerVersion {
 
     /// `server_version`; drivers read the number in front.
@@ -9,7 +9,7 @@ public final class ServerVersion {
     /// `server_version_num`.
     public static final String NUMBER = "150018";
 
-    /// What `version()` answers.
+    /// The result of `version()`.
     public static final String FULL =
             "PostgreSQL 15.18 (Mainstay) on "
                     + System.getProperty("os.arch", "unknown").replace("amd64", "x86_64")

@@ -15,39 +15,40 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// What one session has set its parameters to. Changes are part of its transaction: they are undone
-/// with it, and those of SET LOCAL end with it.
+/// The current settings of one session. Changes are transactional: a rollback undoes them, and SET
+/// LOCAL lasts until the transaction ends.
 ///
-/// Texts are in the parameter's own unit; [#show] prints them as SHOW does. One thread.
+/// Values are strings in the setting's base unit; [#show] formats them as SHOW does. Used by one
+/// thread.
 public final class SessionSettings {
 
-    /// The session's own knowledge of parameters that are more than a text.
+    /// Callbacks into the session, for settings that depend on its state or change it.
     public interface Session {
 
-        /// Names for values of the reg* types.
+        /// Returns the resolver of names for the reg* types.
         ObjectNames names();
 
         boolean isSuperuser();
 
-        /// The value of a parameter that follows from the session's state, as
-        /// `transaction_read_only`; null for all others.
+        /// Returns the value of a setting that the session computes, such as
+        /// `transaction_read_only`, or null for any other setting.
         @Nullable String computed(String name);
 
-        /// What ALTER SYSTEM has set for all sessions that have no other value, as it was written
-        /// there.
+        /// Returns the values set by ALTER SYSTEM, unparsed. They apply to every session that has
+        /// no value of its own.
         default Map<String, String> ofAll() {
             return Map.of();
         }
 
-        /// Tells the client that a value was not taken.
+        /// Warns the client that a new value was ignored.
         default void warn(String message) {}
 
-        /// Looks at a new value, already checked by type. Answers it as it shall be kept, or null
-        /// if the session keeps it itself.
+        /// The assign hook: receives a new value that has passed the type check. Returns the value
+        /// to store, or null if the session stores it itself.
         @Nullable String accept(Setting setting, String value, boolean isLocal);
     }
 
-    /// Both maps are replaced, never changed, so that marks cost nothing.
+    /// Both maps are copied on write, so a savepoint only keeps a reference.
     private record State(Map<String, String> session, Map<String, String> local) {}
 
     private static final long KILOBYTE = 1024;
@@ -55,7 +56,7 @@ public final class SessionSettings {
 
     private final Session session;
 
-    /// What RESET goes back to where it is not the server's own default.
+    /// The values that RESET restores, where they differ from the server's defaults.
     private final Map<String, String> defaults = new HashMap<>();
 
     private final Map<String, String> reported = new HashMap<>();
@@ -64,7 +65,7 @@ public final class SessionSettings {
     private State atBegin = EMPTY;
     private int changes;
 
-    /// See [Session#ofAll]; as of the beginning of the transaction.
+    /// The ALTER SYSTEM values as they were when the transaction began.
     private Map<String, String> knownOfAll = Map.of();
 
     private int reportedChanges = -1;
@@ -76,12 +77,13 @@ public final class SessionSettings {
         this.session = session;
     }
 
-    /// Goes up with every change: what was derived from settings is valid while it stays.
+    /// Returns a counter that grows with every change. Anything derived from settings is valid
+    /// while the counter stays the same.
     public int changes() {
         return changes;
     }
 
-    /// The value in the parameter's own unit, or null if there is none of this name.
+    /// Returns the value in the setting's base unit, or null if no setting has this name.
     public @Nullable String value(String name) {
         var key = SettingList.key(name);
         var value = state.local().get(key);
@@ -120,19 +122,19 @@ public final class SessionSettings {
         return get(name).equals("on");
     }
 
-    /// An integer parameter, in its own unit.
+    /// Returns an integer setting in its base unit.
     public long number(String name) {
         return Long.parseLong(get(name));
     }
 
-    /// As SHOW prints it, or null if there is none of this name.
+    /// Returns the value as SHOW prints it, or null if no setting has this name.
     public @Nullable String show(String name) {
         var value = value(name);
         var setting = SettingList.find(name);
         return value == null || setting == null ? value : setting.show(value);
     }
 
-    /// SET name = values; each is a word or a text.
+    /// Runs `SET name = values`. Each value is an identifier or a string.
     public void set(String name, List<String> values, boolean isLocal) {
         var setting = SettingList.find(name);
         if (values.size() > 1 && (setting == null || !setting.isList())) {
@@ -142,7 +144,7 @@ public final class SessionSettings {
         set(name, setting == null ? String.join(", ", values) : setting.join(values), isLocal);
     }
 
-    /// Sets a parameter to what a text says; null is the default.
+    /// Parses and sets a value. Null resets the setting to its default.
     public void set(String name, @Nullable String value, boolean isLocal) {
         var key = SettingList.key(name);
         var setting = SettingList.find(key);
@@ -211,7 +213,7 @@ public final class SessionSettings {
         changes++;
     }
 
-    /// Whatever the work sets is undone when it ends.
+    /// Runs `work`, then undoes every setting that it changed.
     public void keepDuring(Runnable work) {
         var before = state;
         try {
@@ -238,7 +240,7 @@ public final class SessionSettings {
         return key.equals("role") || key.equals("session_authorization") || key.equals("seed");
     }
 
-    /// A time as parameters have it, with a unit or in milliseconds; 22023 if it is none, or
+    /// Parses a duration, with a unit or in milliseconds. Throws 22023 if it is invalid or
     /// negative.
     public static long millis(String name, String value) {
         var like = SettingList.find("statement_timeout");
@@ -248,9 +250,9 @@ public final class SessionSettings {
         return Long.parseLong(SettingValueParser.read(like, name, value));
     }
 
-    /// An integer parameter in its own unit, for who has no session.
+    /// Returns an integer setting in its base unit, for callers without a session.
     ///
-    /// @param ofAll see [Session#ofAll]
+    /// @param ofAll the values set by ALTER SYSTEM
     public static long number(String name, Map<String, String> ofAll) {
         var setting = SettingList.find(name);
         if (setting == null) {
@@ -261,7 +263,7 @@ public final class SessionSettings {
                         setting, name, ofAll.getOrDefault(name, setting.initial())));
     }
 
-    /// A value for others than this session; 22023 if it is none of this parameter.
+    /// Validates a value without setting it. Throws 22023 if it is invalid for the setting.
     public static void check(String name, String value) {
         var setting = SettingList.find(name);
         if (setting == null) {
@@ -272,7 +274,7 @@ public final class SessionSettings {
         }
     }
 
-    /// Throws unless such a user may SET the parameter.
+    /// Throws if the user may not SET this setting.
     public static void checkSettable(String name, boolean isSuperuser) {
         var setting = SettingList.find(name);
         if (setting != null) {
@@ -280,7 +282,7 @@ public final class SessionSettings {
         }
     }
 
-    /// Sets what the session starts with, as its client says.
+    /// Sets a session default that the client asked for, after checking that the user may set it.
     public void setDefault(String name, String value) {
         var setting = SettingList.find(name);
         if (setting != null) {
@@ -289,7 +291,8 @@ public final class SessionSettings {
         restore(name, value);
     }
 
-    /// Sets what the session starts with, as somebody said who was allowed to.
+    /// Sets a session default without a permission check, for values that an authorized user stored
+    /// earlier.
     public void restore(String name, String value) {
         var setting = SettingList.find(name);
         if (setting == null) {
@@ -335,7 +338,8 @@ public final class SessionSettings {
         return new SqlException(SqlState.CANT_CHANGE_RUNTIME_PARAM, message);
     }
 
-    /// Names with a dot are free for applications, but for this product's own prefix.
+    /// Checks the name of a custom setting. Applications may use any name with a dot, except under
+    /// the prefix `ha.`.
     private static void checkCustom(String name) {
         if (name.indexOf('.') < 0) {
             throw SettingList.unknown(name);
@@ -363,7 +367,7 @@ public final class SessionSettings {
                 SqlState.INVALID_NAME, "invalid configuration parameter name \"" + name + "\"");
     }
 
-    /// A transaction begins, of one statement or of many.
+    /// Notes the start of a transaction, implicit or explicit.
     public void begin() {
         atBegin = state;
         marks.clear();
@@ -384,7 +388,7 @@ public final class SessionSettings {
         enter(new State(atBegin.session(), Map.of()));
     }
 
-    /// A savepoint, by its depth from 0; deeper ones are forgotten.
+    /// Records a savepoint at `depth`, counted from 0, and forgets deeper savepoints.
     public void mark(int depth) {
         while (marks.size() > depth) {
             marks.removeLast();
@@ -396,7 +400,8 @@ public final class SessionSettings {
         enter(marks.get(depth));
     }
 
-    /// Tells reported parameters that changed since the last time; at first all of them.
+    /// Passes the client each reported setting that has changed since the last call
+    /// (ParameterStatus). The first call passes all of them.
     public void report(BiConsumer<String, String> client) {
         var role = reported.get("in_hot_standby");
         if (changes != reportedChanges
@@ -405,7 +410,8 @@ public final class SessionSettings {
             reportsCommits = isOn("ha.report_commit_lsn");
             SettingList.REPORTED.forEach(name -> report(name, client));
             if (role != null && !role.equals(reported.get("in_hot_standby"))) {
-                // PostgreSQL never reports it, so only here: as the next transaction will have it.
+                // PostgreSQL never reports this setting, so it is sent only when the node's role
+                // changes, with the value that the next transaction will have.
                 boolean isReadOnly = role.equals("off") || isOn("default_transaction_read_only");
                 client.accept("transaction_read_only", isReadOnly ? "on" : "off");
             }
@@ -422,10 +428,10 @@ public final class SessionSettings {
         }
     }
 
-    /// What each statement needs.
+    /// The settings that every statement needs, parsed once.
     ///
-    /// @param planner what is set of the settings that choose between plans
-    /// @param texts as [#formats], without the time and without names
+    /// @param planner the planner settings that the session has changed, as text
+    /// @param texts like [#formats], but without the current time and without names
     public record Limits(
             long statementTimeoutMillis,
             long lockTimeoutMillis,
@@ -466,7 +472,7 @@ public final class SessionSettings {
         return text.toString();
     }
 
-    /// What text forms of values depend on. `nowMicros` is the start of the transaction.
+    /// Returns the settings for text input and output. `nowMicros` is the start of the transaction.
     public Formats formats(long nowMicros) {
         var known = formats;
         if (known == null || known.nowMicros() != nowMicros) {

@@ -3,12 +3,12 @@ package dev.mainstay.sql.setting;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A configuration parameter as `pg_settings` describes it. Values are texts in its own unit:
+/// A configuration parameter as `pg_settings` describes it. Values are strings in its base unit: a
 /// `work_mem` of 4 MB is `4096`.
 ///
-/// @param unit as `kB`, `8kB` or `ms`, or null
-/// @param choices of an enum, in their order
-/// @param initial the value of a session that sets nothing
+/// @param unit such as `kB`, `8kB` or `ms`, or null
+/// @param choices the values of an enum, in order
+/// @param initial the value in a session that has not set it
 public record Setting(
         String name,
         Kind kind,
@@ -31,7 +31,7 @@ public record Setting(
         ENUM
     }
 
-    /// Who may change it, and when.
+    /// Who may change a setting, and when: PostgreSQL's `GucContext`.
     public enum Context {
         INTERNAL("internal"),
         POSTMASTER("postmaster"),
@@ -47,7 +47,7 @@ public record Setting(
             this.label = label;
         }
 
-        /// As `pg_settings` shows it.
+        /// Returns the text of `pg_settings.context`.
         public String label() {
             return label;
         }
@@ -62,7 +62,7 @@ public record Setting(
         }
     }
 
-    /// Whether its text is a list of names, each quoted where it needs it.
+    /// Returns true if the value is a list of identifiers, which are quoted where necessary.
     boolean isNameList() {
         return switch (name) {
             case "search_path", "temp_tablespaces", "local_preload_libraries" -> true;
@@ -70,7 +70,7 @@ public record Setting(
         };
     }
 
-    /// The text that the arguments of SET make.
+    /// Joins the arguments of SET into one value.
     public String join(List<String> values) {
         return String.join(
                 ", ", isNameList() ? values.stream().map(NameList::quote).toList() : values);
@@ -84,7 +84,7 @@ public record Setting(
                 || name.equals("wal_consistency_checking");
     }
 
-    /// A value as SHOW prints it, with the largest unit that fits.
+    /// Formats a value as SHOW does, in the largest unit that fits.
     public String show(String value) {
         if (unit == null || kind == Kind.STRING) {
             return value;

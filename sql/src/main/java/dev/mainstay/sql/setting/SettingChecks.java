@@ -4,13 +4,16 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.time.DateTimeException;
 
-/// What PostgreSQL checks of a text beyond its type, and how it then writes it.
+/// The check hooks of individual settings: they validate a value beyond its type, and normalize it
+/// as PostgreSQL does.
 final class SettingChecks {
 
     private SettingChecks() {}
 
-    /// @param name the parameter as the user wrote it
-    /// @param present its value until now
+    /// Returns the normalized value, or throws if it is invalid.
+    ///
+    /// @param name the setting's name as the user wrote it
+    /// @param present the setting's current value
     static String check(Setting setting, String name, String value, String present) {
         return switch (setting.name()) {
             case "DateStyle" -> DateStyles.read(setting.name(), value, present);
@@ -60,7 +63,7 @@ final class SettingChecks {
         return canonical;
     }
 
-    /// Others than printable ASCII become question marks, one a byte.
+    /// Replaces each byte that is not printable ASCII with a question mark.
     private static String printable(String value) {
         var clean = new StringBuilder();
         value.codePoints()

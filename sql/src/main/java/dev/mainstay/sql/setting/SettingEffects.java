@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Which of PostgreSQL's parameters do something here. A parameter that a session can set is
-/// obeyed, or is fixed at the one value that describes what Mainstay does, or has no effect. A
-/// parameter that no list names has no effect, and `pg_settings` says so.
+/// Records which of PostgreSQL's settings have an effect in Mainstay. A setting that a session can
+/// change is either obeyed, or fixed at the one value that describes what Mainstay does, or
+/// ignored. Settings in neither list are ignored, and `pg_settings` says so.
 final class SettingEffects {
 
     static final String NO_EFFECT = "Has no effect in Mainstay.";
@@ -44,8 +44,9 @@ final class SettingEffects {
                     "transaction_read_only",
                     "work_mem");
 
-    /// Another value would promise other results or a protection. Dumps and drivers set some of
-    /// these, so SET warns and keeps the value instead of failing.
+    /// Settings for which any other value would promise different results or a protection that
+    /// Mainstay does not give. Dumps and drivers set some of them, so SET warns and keeps the value
+    /// instead of failing.
     private static final Map<String, String> FIXED =
             Map.ofEntries(
                     Map.entry("array_nulls", "on"),
@@ -65,12 +66,12 @@ final class SettingEffects {
 
     private SettingEffects() {}
 
-    /// The only value that the parameter can have, or null if it is free.
+    /// Returns the only value that the setting can have, or null if it is not fixed.
     static @Nullable String fixedValue(String name) {
         return FIXED.get(name);
     }
 
-    /// What `pg_settings.extra_desc` says instead of PostgreSQL's text, or null.
+    /// Returns the text that replaces PostgreSQL's in `pg_settings.extra_desc`, or null.
     static @Nullable String remark(String name, Setting.Context context) {
         if (FIXED.containsKey(name)) {
             return "Cannot be changed in Mainstay: SET warns and keeps the value.";

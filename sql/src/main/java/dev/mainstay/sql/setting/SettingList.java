@@ -13,10 +13,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// All parameters that exist, by name.
+/// The definitions of all settings, by name.
 public final class SettingList {
 
-    /// What clients are told at sign-on and whenever it changes, in PostgreSQL's order.
+    /// The settings that clients receive at login and on every change (`GUC_REPORT`), in
+    /// PostgreSQL's order.
     public static final List<String> REPORTED =
             List.of(
                     "application_name",
@@ -33,7 +34,8 @@ public final class SettingList {
                     "standard_conforming_strings",
                     "TimeZone");
 
-    /// What this server is, where it differs from the one the seed was taken from.
+    /// Values in which Mainstay differs from the PostgreSQL server that the seed data was taken
+    /// from.
     private static final Map<String, String> OWN =
             Map.ofEntries(
                     Map.entry("application_name", ""),
@@ -49,7 +51,7 @@ public final class SettingList {
                     Map.entry("max_standby_archive_delay", "-1"),
                     Map.entry("max_standby_streaming_delay", "-1"));
 
-    /// Those of PostgreSQL's chapter on replication that are only there to be read, and say so.
+    /// PostgreSQL's replication settings that can be read but have no effect.
     private static final Pattern IDLE =
             Pattern.compile(
                     "archive_.*|recovery_.*|restore_command|max_standby_.*|hot_standby_feedback"
@@ -57,7 +59,7 @@ public final class SettingList {
                             + "|wal_(keep_size|sender_.*|receiver_.*|retrieve_.*)"
                             + "|promote_trigger_file|vacuum_defer_cleanup_age");
 
-    /// Those of that chapter that the cluster obeys, which ALTER SYSTEM sets.
+    /// The replication settings that the cluster obeys. ALTER SYSTEM sets them.
     public static final Set<String> OF_CLUSTER =
             Set.of(
                     "idle_replication_slot_timeout",
@@ -66,7 +68,7 @@ public final class SettingList {
                     "recovery_min_apply_delay",
                     "synchronous_standby_names");
 
-    /// Settable, but not in `pg_settings`.
+    /// Settings that exist but are not listed in `pg_settings`.
     private static final Set<String> HIDDEN =
             Set.of("default_with_oids", "is_superuser", "role", "seed", "session_authorization");
 
@@ -74,7 +76,7 @@ public final class SettingList {
 
     private SettingList() {}
 
-    /// In `pg_settings`' order: by name, capitals first as bytes sort.
+    /// Returns the settings that `pg_settings` lists, sorted by name without regard to case.
     public static Collection<Setting> shown() {
         return ALL.values().stream()
                 .filter(setting -> !HIDDEN.contains(setting.name()))

@@ -5,7 +5,7 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import org.jspecify.annotations.Nullable;
 
-/// Sizes and times with their units, as `1.5GB` or `90s`.
+/// Converts and prints sizes and durations with units, such as `1.5GB` or `90s`.
 final class SettingUnits {
 
     static final String MEMORY_HINT =
@@ -24,7 +24,7 @@ final class SettingUnits {
         return base.endsWith("B");
     }
 
-    /// How many base units one `unit` is, or NaN if there is no such unit.
+    /// Returns the number of base units in one `unit`, or NaN if there is no such unit.
     private static double factor(String unit, String base) {
         var names = isMemory(base) ? MEMORY : TIME;
         var sizes = isMemory(base) ? MEMORY_BYTES : TIME_MICROS;
@@ -50,8 +50,8 @@ final class SettingUnits {
         throw new IllegalArgumentException(base);
     }
 
-    /// A number of `unit` in base units, or null if there is no such unit. A broken number is
-    /// rounded to the next smaller unit: 30.1GB is a whole number of megabytes.
+    /// Converts a number of `unit` to base units, or returns null if there is no such unit. A
+    /// fraction is rounded to the next smaller unit: 30.1GB becomes a whole number of megabytes.
     static @Nullable Double toBase(double number, String unit, String base) {
         double factor = factor(unit, base);
         if (Double.isNaN(factor)) {
@@ -99,7 +99,7 @@ final class SettingUnits {
         return number(value) + base;
     }
 
-    /// Six significant digits, as C's `%g`.
+    /// Formats a number with six significant digits, like C's `%g`.
     static String number(double value) {
         if (value == 0 || Double.isNaN(value) || Double.isInfinite(value)) {
             return value == 0 ? "0" : Double.toString(value);

@@ -12,7 +12,8 @@ final class SettingValueParser {
 
     private SettingValueParser() {}
 
-    /// The value in the parameter's own unit. `name` is the parameter as the user wrote it.
+    /// Returns the value in the setting's base unit. `name` is the setting's name as the user wrote
+    /// it.
     static String read(Setting setting, String name, String text) {
         return switch (setting.kind()) {
             case BOOL -> bool(name, text);
@@ -31,7 +32,8 @@ final class SettingValueParser {
         return value ? "on" : "off";
     }
 
-    /// As PostgreSQL reads a Boolean: any beginning of its words that is not ambiguous.
+    /// Parses a Boolean as PostgreSQL does, accepting any unambiguous prefix. Returns null if the
+    /// text is invalid.
     static @Nullable Boolean truth(String text) {
         var word = text.toLowerCase(Locale.ROOT);
         if (word.isEmpty()) {
@@ -126,7 +128,8 @@ final class SettingValueParser {
         return converted;
     }
 
-    /// Where the number ends: digits, a point, an exponent; `0x` and octal for whole ones.
+    /// Returns the index after the number: digits, a point and an exponent. Integers may also be
+    /// hexadecimal or octal.
     private static int numberEnd(String text, boolean isWhole) {
         int i = 0;
         if (i < text.length() && (text.charAt(i) == '-' || text.charAt(i) == '+')) {
@@ -187,7 +190,7 @@ final class SettingValueParser {
                 .withHint("Available values: " + String.join(", ", setting.choices()) + ".");
     }
 
-    /// Words that PostgreSQL accepts and does not list.
+    /// Resolves the enum values that PostgreSQL accepts but does not list.
     private static @Nullable String hidden(Setting setting, String word) {
         if (setting.name().endsWith("_messages")) {
             return switch (word) {

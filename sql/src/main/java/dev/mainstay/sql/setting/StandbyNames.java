@@ -6,19 +6,20 @@ import dev.mainstay.sql.error.SqlState;
 import java.util.List;
 import java.util.Locale;
 
-/// Which members must have a commit besides the majority, as `synchronous_standby_names` says it:
-/// `FIRST n (list)`, `n (list)`, `ANY n (list)`, or a list, of which the first one that answers
-/// counts.
+/// A parsed `synchronous_standby_names`: the members that must have a commit in addition to the
+/// majority. The forms are `FIRST n (list)`, `n (list)`, `ANY n (list)`, and a plain list, which
+/// means `FIRST 1`.
 ///
-/// @param isAny whether any `count` of them will do; else those that stand first and answer
-/// @param names in the order of their priority; `*` is every member
+/// @param isAny true if any `count` members will do; otherwise the first `count` that respond are
+///   required
+/// @param names in order of priority; `*` matches every member
 public record StandbyNames(boolean isAny, int count, List<String> names) {
 
     public static final StandbyNames NONE = new StandbyNames(false, 0, List.of());
 
     private static final String PARAMETER = "synchronous_standby_names";
 
-    /// 22023 if it is none of these; empty is [#NONE].
+    /// Parses the setting. An empty text is [#NONE], and invalid syntax is 22023.
     public static StandbyNames parse(String text) {
         return new Parser(text).parse();
     }
@@ -27,7 +28,7 @@ public record StandbyNames(boolean isAny, int count, List<String> names) {
         return count == 0;
     }
 
-    /// The priority of a member from 1, or 0 if it is not named.
+    /// Returns a member's priority, counted from 1, or 0 if the member is not listed.
     public int priority(String member) {
         for (int i = 0; i < names.size(); i++) {
             if (names.get(i).equals("*") || names.get(i).equalsIgnoreCase(member)) {

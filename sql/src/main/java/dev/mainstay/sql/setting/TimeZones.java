@@ -18,8 +18,8 @@ public final class TimeZones {
 
     private TimeZones() {}
 
-    /// How `SHOW` writes what was set, or null if there is no such zone. Throws [DateTimeException]
-    /// for an offset that no zone has.
+    /// Returns the zone's name as SHOW prints it, or null if there is no such zone. Throws
+    /// [DateTimeException] for an invalid offset.
     static @Nullable String canonical(String text) {
         if (text.regionMatches(true, 0, "interval", 0, "interval".length())) {
             return ofInterval(text.substring("interval".length()).strip());
@@ -50,12 +50,12 @@ public final class TimeZones {
         return ofSeconds((int) (value.micros() / 1_000_000));
     }
 
-    /// The zone that is so many seconds east, as PostgreSQL names it.
+    /// Returns PostgreSQL's name for the zone that is `east` seconds east of UTC.
     static String ofSeconds(int east) {
         return Zones.ofOffset(east).name();
     }
 
-    /// The zone of a value that [#canonical] gave.
+    /// Returns the zone for a name that [#canonical] returned.
     public static Zone zone(String canonical) {
         return Objects.requireNonNullElse(Zones.find(canonical), Zone.UTC);
     }

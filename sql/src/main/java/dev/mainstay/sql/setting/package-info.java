@@ -1,8 +1,8 @@
-/// A session's configuration parameters: what PostgreSQL's `SET` and `SHOW` know, with its types,
-/// units, ranges and errors, and this product's own, whose names begin with `ha.`.
+/// Configuration parameters (PostgreSQL's GUCs) for `SET` and `SHOW`, with PostgreSQL's types,
+/// units, ranges and errors. Mainstay's own settings begin with `ha.`.
 ///
-/// [Setting] says what a parameter is, [SettingList] which there are, [SessionSettings] what one
-/// session has set them to.
+/// Start at [SessionSettings], which holds one session's values. [Setting] defines a setting, and
+/// [SettingList] lists them all.
 @NullMarked
 package dev.mainstay.sql.setting;
 

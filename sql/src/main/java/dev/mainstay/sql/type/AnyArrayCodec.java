@@ -3,9 +3,9 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// The columns of catalogs whose arrays have another element type in each row, such as
-/// `pg_attribute.attmissingval`. A value knows its element type; a text or bytes do not, so there
-/// is no input.
+/// The codec of anyarray, for catalog columns whose element type differs from row to row, such as
+/// `pg_attribute.attmissingval`. A value knows its element type, but its text and bytes do not, so
+/// the type has no input.
 final class AnyArrayCodec implements Codec {
 
     private static Codec of(Object array) {

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Arrays of one element type.
+/// The codec for arrays of one element type.
 public record ArrayCodec(PgType element) implements Codec {
 
     private static final int MAX_DIMENSIONS = 6;
@@ -59,7 +59,8 @@ public record ArrayCodec(PgType element) implements Codec {
             lengths[i] = in.getInt();
             lowerBounds[i] = in.getInt();
             count = Math.multiplyExact(count, Math.max(0, lengths[i]));
-            // Each element has a length of four bytes, so a bad count cannot take memory.
+            // Each element needs at least its four-byte length, so a bad count cannot cause a large
+            // allocation.
             if (count > in.remaining()) {
                 throw BinaryInput.tooShort();
             }
@@ -140,7 +141,7 @@ public record ArrayCodec(PgType element) implements Codec {
         return false;
     }
 
-    /// By the elements in their order, then by their number, then by the shape. NULL sorts last.
+    /// Compares the elements in order, then their number, then the dimensions. NULL sorts last.
     @Override
     public int compare(Object a, Object b) {
         var left = (PgArray) a;

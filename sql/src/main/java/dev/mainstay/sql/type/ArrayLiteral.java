@@ -7,12 +7,12 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An array's text form taken apart: its shape, and its elements as texts.
+/// Parses an array literal into its dimensions and the texts of its elements.
 final class ArrayLiteral {
 
     private static final int MAX_DIMENSIONS = 6;
 
-    /// What was read last.
+    /// The kind of the token that was read last.
     private enum After {
         NOTHING,
         OPENING,
@@ -26,7 +26,7 @@ final class ArrayLiteral {
     private final String text;
     private final char delimiter;
 
-    /// What a short element takes, about.
+    /// The approximate heap size of a short element.
     private static final int ELEMENT_BYTES = 28;
 
     private final List<@Nullable String> elements = new CheckedList<>();
@@ -42,7 +42,8 @@ final class ArrayLiteral {
 
     private final StringBuilder element = new StringBuilder();
 
-    /// Where blanks at the end of a plain element begin: escaped ones belong to it.
+    /// The length of an unquoted element without its trailing blanks. Escaped blanks belong to the
+    /// element.
     private int elementEnd;
 
     private boolean isEscaped;
@@ -90,7 +91,7 @@ final class ArrayLiteral {
         return size;
     }
 
-    /// `[1:2][0:3]=`; leaves the lower bounds behind and answers the lengths.
+    /// Reads a prefix such as `[1:2][0:3]=`, stores the lower bounds and returns the lengths.
     private int[] readBounds() {
         var lower = new CheckedList<Integer>();
         var sizes = new CheckedList<Integer>();

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.type;
 
-/// An array's text form, as `[0:1]={1,NULL}`.
+/// Writes an array literal, such as `[0:1]={1,NULL}`.
 final class ArrayWriter {
 
     private final PgArray array;
@@ -36,7 +36,7 @@ final class ArrayWriter {
         text.append('=');
     }
 
-    /// Arrays have six dimensions at most, so this ends soon.
+    /// Recurses once per dimension, so at most six times.
     private void write(int dimension) {
         var type = array.elementType();
         text.append('{');

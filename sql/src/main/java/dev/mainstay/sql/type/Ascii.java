@@ -13,7 +13,7 @@ public final class Ascii {
         return c >= '0' && c <= '9';
     }
 
-    /// Whether it has digits only, and at least one.
+    /// Returns true if the text is one or more digits.
     public static boolean isNumber(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (!isDigit(text.charAt(i))) {
@@ -23,7 +23,7 @@ public final class Ascii {
         return !text.isEmpty();
     }
 
-    /// The first place from `start` on that is no white space.
+    /// Returns the first index from `start` on that is not white space.
     public static int skipSpace(String text, int start) {
         int i = start;
         while (i < text.length() && isSpace(text.charAt(i))) {
@@ -32,7 +32,7 @@ public final class Ascii {
         return i;
     }
 
-    /// As names are folded: letters beyond ASCII stay.
+    /// Folds to lower case as for identifiers: letters beyond ASCII stay unchanged.
     public static String lower(String text) {
         int at = 0;
         while (at < text.length() && !(text.charAt(at) >= 'A' && text.charAt(at) <= 'Z')) {
@@ -50,7 +50,7 @@ public final class Ascii {
         return new String(folded);
     }
 
-    /// Without white space at both ends.
+    /// Removes white space from both ends.
     public static String trim(String text) {
         int start = skipSpace(text, 0);
         int end = text.length();

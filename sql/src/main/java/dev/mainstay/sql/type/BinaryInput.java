@@ -12,12 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The wire's binary forms, read with the checks that PostgreSQL makes.
+/// Reads values in the binary wire format, with PostgreSQL's checks.
 public final class BinaryInput {
 
     private BinaryInput() {}
 
-    /// A buffer over exactly `size` bytes.
+    /// Wraps `binary`, and throws unless it has exactly `size` bytes.
     public static ByteBuffer fixed(byte[] binary, int size) {
         if (binary.length != size) {
             throw binary.length < size ? tooShort() : malformed();
@@ -34,7 +34,7 @@ public final class BinaryInput {
                 SqlState.INVALID_BINARY_REPRESENTATION, "incorrect binary data format");
     }
 
-    /// The next value with its length before it, as arrays and rows hold them.
+    /// Reads the next length-prefixed value of an array or a row.
     static @Nullable Object value(ByteBuffer in, PgType type, int typmod) {
         Interrupts.check();
         int length = in.getInt();
@@ -49,7 +49,9 @@ public final class BinaryInput {
         return type.codec().decode(bytes, typmod);
     }
 
-    /// @param form how a value becomes bytes: for a client or for a disk
+    /// Writes a length-prefixed value.
+    ///
+    /// @param form [Codec#encode] for a client, or [Codec#store] for storage
     static void write(
             DataOutputStream out,
             PgType type,
@@ -99,7 +101,7 @@ public final class BinaryInput {
                 "invalid byte sequence for encoding \"UTF8\": " + bytes);
     }
 
-    /// The first bad sequence, with as many bytes as its first one announces.
+    /// Formats the first invalid sequence, with as many bytes as its lead byte announces.
     private static String badBytes(byte[] utf8, int start, int length) {
         var decoder = StandardCharsets.UTF_8.newDecoder();
         var in = ByteBuffer.wrap(utf8, start, length);

@@ -63,7 +63,8 @@ public final class BitCodec implements Codec {
                                 .formatted(length, typmod));
     }
 
-    /// A cast to a length: an explicit one cuts or fills up, others demand that it fits.
+    /// Casts to a length. An explicit cast truncates or pads; any other cast fails unless the value
+    /// fits.
     public static BitString fit(
             BitString value, int typmod, boolean isVarying, boolean isExplicit) {
         if (typmod <= 0 || (isVarying && value.length() <= typmod)) {
@@ -98,7 +99,7 @@ public final class BitCodec implements Codec {
         if (in.hasRemaining() || bytes.length < BitString.byteCount(length)) {
             throw in.hasRemaining() ? BinaryInput.malformed() : BinaryInput.tooShort();
         }
-        // Bits behind the end are cleared on the way down.
+        // Resizing clears the padding bits after the end.
         return new BitString(bytes.length * 8, bytes).resize(length);
     }
 

@@ -3,8 +3,8 @@ package dev.mainstay.sql.type;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// A bit or bit varying value: `length` bits in `bytes`, first bit highest; bits behind the end are
-/// 0. The array is only for reading.
+/// A bit or bit varying value: `length` bits in `bytes`, most significant bit first. Padding bits
+/// are zero. The array must not be modified.
 public record BitString(int length, byte[] bytes) implements Comparable<BitString> {
 
     public static int byteCount(int bits) {
@@ -15,7 +15,7 @@ public record BitString(int length, byte[] bytes) implements Comparable<BitStrin
         return (bytes[index >> 3] & (0x80 >> (index & 7))) != 0;
     }
 
-    /// Cut, or filled with zeros on the right.
+    /// Truncates, or pads with zeros on the right.
     public BitString resize(int to) {
         if (to == length) {
             return this;

@@ -2,7 +2,7 @@ package dev.mainstay.sql.type;
 
 import java.util.Locale;
 
-/// bool.
+/// The codec of bool.
 final class BoolCodec implements Codec {
 
     @Override
@@ -15,7 +15,7 @@ final class BoolCodec implements Codec {
         return value;
     }
 
-    /// Any start of a word that belongs to one value only.
+    /// Accepts any unambiguous prefix of a Boolean word.
     private static @org.jspecify.annotations.Nullable Boolean read(String word) {
         return switch (word) {
             case "t", "tr", "tru", "true", "y", "ye", "yes", "on", "1" -> true;

@@ -12,12 +12,12 @@ public final class Bytes implements Comparable<Bytes> {
         this.bytes = bytes;
     }
 
-    /// Without a copy: the caller gives the array away.
+    /// Takes ownership of the array without copying it.
     public static Bytes wrap(byte[] bytes) {
         return new Bytes(bytes);
     }
 
-    /// Without a copy: only for reading.
+    /// Returns the internal array, which must not be modified.
     public byte[] bytes() {
         return bytes;
     }

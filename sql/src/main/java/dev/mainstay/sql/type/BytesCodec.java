@@ -16,7 +16,7 @@ public final class BytesCodec implements Codec {
         return text.startsWith("\\x") ? hex(text, 2) : escaped(text);
     }
 
-    /// Pairs of hexadecimal digits, with white space between them.
+    /// Parses pairs of hexadecimal digits. White space may stand between pairs.
     public static Bytes hex(String text, int start) {
         var bytes = new ByteArrayOutputStream(text.length() / 2);
         for (int i = start; i < text.length(); ) {
@@ -91,7 +91,7 @@ public final class BytesCodec implements Codec {
         return formats.isByteaHex() ? "\\x" + HEX.formatHex(bytes) : escape(bytes);
     }
 
-    /// What is no printable ASCII character in octal.
+    /// Writes the escape format, in which bytes other than printable ASCII are in octal.
     public static String escape(byte[] bytes) {
         var text = new StringBuilder(bytes.length);
         for (byte b : bytes) {

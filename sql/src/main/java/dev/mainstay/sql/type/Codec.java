@@ -2,33 +2,35 @@ package dev.mainstay.sql.type;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a type can do with its values. Values are never null here. Stateless, any thread.
+/// The operations of one type: text and binary input and output, comparison and hashing. Values are
+/// never null here. Codecs are stateless and thread-safe.
 ///
-/// Errors are `SqlException`s with PostgreSQL's SQLSTATE and words, such as 22P02 `invalid input
+/// Errors are `SqlException`s with PostgreSQL's SQLSTATE and message, such as 22P02 `invalid input
 /// syntax for type integer: "x"`.
 public interface Codec {
 
-    /// The value that a text means. `typmod` -1 is none; else the value is fitted to it as an
-    /// assignment would be.
+    /// Parses the text format. Unless `typmod` is -1, the value is fitted to it as in an
+    /// assignment.
     Object parse(String text, int typmod, Formats formats);
 
     String format(Object value, Formats formats);
 
-    /// The value of the wire's binary form.
+    /// Parses the binary wire format.
     Object decode(byte[] binary, int typmod);
 
     byte[] encode(Object value);
 
-    /// The value for a disk: [#decode] reads it also when names that the type has were changed
-    /// since.
+    /// Encodes a value for storage. [#decode] can read the result even after an enum label has been
+    /// renamed.
     default byte[] store(Object value) {
         return encode(value);
     }
 
-    /// As the type's btree operators; equal values may differ in their text (`1.0` and `1.00`).
+    /// Compares as the type's btree operators do. Equal values may differ in their text (`1.0` and
+    /// `1.00`).
     int compare(Object a, Object b);
 
-    /// Equal for values that [#compare] calls equal.
+    /// Returns the same hash for all values that [#compare] finds equal.
     int hash(Object value);
 
     default boolean isEqual(@Nullable Object a, @Nullable Object b) {

@@ -4,10 +4,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.ServiceLoader;
 
-/// What built-in types can do, by the name of PostgreSQL's input function (`typinput`, as
-/// `int4in`).
+/// The registry of the built-in types' codecs. The key is the name of PostgreSQL's input function
+/// (`typinput`, such as `int4in`).
 ///
-/// Each area registers its own in a class with a static `register(Codecs)`, which a [Library]
+/// Each area registers its codecs in a class with a static `register(Codecs)`, which a [Library]
 /// calls.
 public final class Codecs {
 
@@ -25,12 +25,12 @@ public final class Codecs {
         return Map.copyOf(codecs.byInput);
     }
 
-    /// Codecs of other packages, found as a service.
+    /// Registers the codecs of other packages. Found by `ServiceLoader`.
     public interface Library {
         void register(Codecs codecs);
     }
 
-    /// The codec of a base type; one that answers 0A000 if nobody has built it.
+    /// Returns the codec of a base type. For an unimplemented type the codec throws 0A000.
     static Codec of(String inputFunction, String type) {
         var codec = ALL.get(inputFunction);
         return codec == null ? new UnbuiltCodec(type) : codec;

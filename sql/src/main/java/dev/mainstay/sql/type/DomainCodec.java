@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type;
 
-/// A domain: the values of its base type, with the base's typmod. Its constraints are expressions,
-/// which a session checks.
+/// The codec of a domain, which delegates to the base type with the base's typmod. The domain's
+/// constraints are expressions, so the session checks them.
 public record DomainCodec(int oid, Codec base, int baseTypmod) implements Codec {
 
     @Override

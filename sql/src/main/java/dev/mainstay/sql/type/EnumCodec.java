@@ -8,8 +8,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
-/// An enum type: its text and binary form are the label. Stored is the label's id after a zero
-/// byte, which no label has, since labels can be renamed.
+/// The codec of an enum type. The text and binary formats are the label. Because labels can be
+/// renamed, the stored format is a zero byte, which no label contains, followed by the label's oid.
 public final class EnumCodec implements Codec {
 
     private static final int STORED_LENGTH = 5;
@@ -42,7 +42,7 @@ public final class EnumCodec implements Codec {
         return label(value);
     }
 
-    /// What a value is called now that may have been read before.
+    /// Returns the current label of a value, which may have been read before a rename.
     private String label(Object value) {
         var known = (EnumValue) value;
         return byId.getOrDefault(known.oid(), known).label();

@@ -14,7 +14,7 @@ public record EnumValue(int oid, float order, String fraction, String label)
         this(oid, order, "", label);
     }
 
-    /// A new label between two neighbours; null stands for an end of the list.
+    /// Creates a label that sorts between two neighbours. Null stands for an end of the list.
     public static EnumValue between(
             @Nullable EnumValue before, @Nullable EnumValue after, int oid, String label) {
         if (after == null) {

@@ -39,7 +39,7 @@ final class FloatCodec implements Codec {
 
     @Override
     public int hash(Object value) {
-        // Adding 0 makes 0 of -0.
+        // Adding 0 turns -0 into 0.
         return Double.hashCode((double) value + 0.0);
     }
 

@@ -7,14 +7,15 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.Locale;
 
-/// Floating point numbers as text, as PostgreSQL reads and writes them.
+/// Reads and writes floating point numbers as PostgreSQL does.
 ///
-/// Output has the fewest digits that make the same number again. Java's own differs in two ways: it
-/// prefers two digits to one, and it takes a decimal that lies exactly between two numbers, which
-/// readers may round the other way.
+/// Output has the fewest digits that read back as the same number. Java's output differs in two
+/// ways: it prefers two digits to one, and it accepts a decimal that lies exactly between two
+/// floats, which a reader may round the other way.
 final class FloatText {
 
-    /// How a type writes its numbers: beyond `plainDigits` before the point with an exponent.
+    /// A float type. Numbers with more than `plainDigits` digits before the point are written with
+    /// an exponent.
     private enum Kind {
         REAL("real", 6, 0x1p20),
         DOUBLE("double precision", 15, 0x1p50);
@@ -22,7 +23,7 @@ final class FloatText {
         private final String type;
         private final int plainDigits;
 
-        /// From here on a short decimal can lie exactly between two numbers.
+        /// From this magnitude on, a short decimal can lie exactly between two floats.
         private final double mayLieBetween;
 
         Kind(String type, int plainDigits, double mayLieBetween) {
@@ -152,7 +153,7 @@ final class FloatText {
         return layOut(decimal.stripTrailingZeros(), kind.plainDigits);
     }
 
-    /// The number that C's `%.*g` shows.
+    /// Rounds as C's `%.*g` does.
     static BigDecimal rounded(double value, int digits) {
         return new BigDecimal(value)
                 .round(new MathContext(digits, RoundingMode.HALF_EVEN))
@@ -165,7 +166,7 @@ final class FloatText {
                 : decimal.doubleValue() == value;
     }
 
-    /// A decimal that no reader can take for the neighbour of `value`.
+    /// Adds digits to `decimal` if it lies exactly between `value` and the adjacent float.
     private static BigDecimal inside(double value, BigDecimal decimal, Kind kind) {
         var exact = new BigDecimal(value);
         boolean isAbove = decimal.abs().compareTo(exact.abs()) > 0;

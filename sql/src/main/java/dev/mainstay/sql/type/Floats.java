@@ -6,13 +6,13 @@ public final class Floats {
     private static final int DOUBLE_DIGITS = 15;
     private static final int REAL_DIGITS = 6;
 
-    /// Doubles hold whole numbers up to here exactly, and powers of ten up to 10²², so one division
-    /// rounds rightly.
+    /// A double holds integers up to this limit and powers of ten up to 10²² exactly, so a single
+    /// division rounds correctly.
     private static final long MAX_EXACT = 1L << 53;
 
     private Floats() {}
 
-    /// With the 15 digits that a double surely has.
+    /// Converts with the 15 digits that a double is sure to have.
     public static Numeric toNumeric(double value) {
         return toNumeric(value, DOUBLE_DIGITS);
     }

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.type;
 
-/// What text input and output of values depend on: a session's settings.
+/// The session settings that text input and output depend on.
 public record Formats(
         DateStyle dateStyle,
         DateOrder dateOrder,
@@ -11,7 +11,7 @@ public record Formats(
         long nowMicros,
         ObjectNames names) {
 
-    /// Without names for the reg* types.
+    /// Creates formats that cannot resolve names for the reg* types.
     public Formats(
             DateStyle dateStyle,
             DateOrder dateOrder,
@@ -57,7 +57,7 @@ public record Formats(
     public static final Formats DEFAULT =
             new Formats(DateStyle.ISO, DateOrder.MDY, IntervalStyle.POSTGRES, Zone.UTC, 1, true, 0);
 
-    /// The same, with the names that a catalog has.
+    /// Returns a copy that resolves names through `others`.
     public Formats withNames(ObjectNames others) {
         return new Formats(
                 dateStyle,

@@ -2,10 +2,10 @@ package dev.mainstay.sql.type;
 
 import java.util.Set;
 
-/// Names as SQL must write them.
+/// Quotes identifiers, as `quote_ident` does.
 public final class IdentifierQuoting {
 
-    /// Keywords that are no plain names everywhere.
+    /// The keywords that cannot be used as an identifier in every position.
     private static final Set<String> KEYWORDS =
             Set.of(
                     """
@@ -34,7 +34,7 @@ public final class IdentifierQuoting {
 
     private IdentifierQuoting() {}
 
-    /// Quoted if it would otherwise be folded, or mean something else.
+    /// Quotes a name if it would otherwise be case-folded or misread.
     public static String quote(String name) {
         return isPlain(name) ? name : "\"" + name.replace("\"", "\"\"") + "\"";
     }

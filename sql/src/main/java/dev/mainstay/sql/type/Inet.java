@@ -3,15 +3,15 @@ package dev.mainstay.sql.type;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// An inet or cidr value: an address of 4 or 16 bytes, of which the first `bits` name the network.
-/// The array is only for reading.
+/// An inet or cidr value: an address of 4 or 16 bytes, whose first `bits` bits are the network
+/// prefix. The array must not be modified.
 public record Inet(byte[] address, int bits) implements Comparable<Inet> {
 
     public int maxBits() {
         return address.length * 8;
     }
 
-    /// Whether no bit behind the network's is set.
+    /// Returns true if no host bit is set.
     public boolean isNetwork() {
         for (int i = bits; i < maxBits(); i++) {
             if (isSet(i)) {
@@ -25,7 +25,8 @@ public record Inet(byte[] address, int bits) implements Comparable<Inet> {
         return (address[bit >> 3] & (0x80 >> (bit & 7))) != 0;
     }
 
-    /// How many bits are the same at the start, at most `most`; both are of one family.
+    /// Returns the length of the common prefix, at most `most`. Both addresses must be of one
+    /// family.
     public int commonBits(Inet other, int most) {
         int bit = 0;
         while (bit < most && isSet(bit) == other.isSet(bit)) {
@@ -34,7 +35,7 @@ public record Inet(byte[] address, int bits) implements Comparable<Inet> {
         return bit;
     }
 
-    /// IPv4 first, then by network, its size and the whole address.
+    /// Sorts IPv4 first, then by network, prefix length and the whole address.
     @Override
     public int compareTo(Inet other) {
         if (address.length != other.address.length) {

@@ -3,7 +3,7 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// inet, and cidr, which is a network: it has no bits behind its mask and always shows it.
+/// The codec of inet and cidr. A cidr has no host bits set, and always shows its prefix length.
 final class InetCodec implements Codec {
 
     private static final int IPV4 = 2;

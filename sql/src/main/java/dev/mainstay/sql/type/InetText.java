@@ -9,7 +9,8 @@ public final class InetText {
 
     private InetText() {}
 
-    /// Null if it is no address. A cidr may leave out bytes at the end: `10.1` is `10.1.0.0/16`.
+    /// Parses an address, or returns null if it is invalid. A cidr may omit trailing bytes: `10.1`
+    /// is `10.1.0.0/16`.
     static @Nullable Inet read(String text, boolean isCidr) {
         int slash = text.indexOf('/');
         int bits = slash < 0 ? -1 : number(text, slash + 1, text.length(), 128);
@@ -22,7 +23,7 @@ public final class InetText {
                 : readShort(address, bits, isCidr);
     }
 
-    /// Decimal digits only, -1 if it is something else or greater than `max`.
+    /// Parses decimal digits. Returns -1 for anything else, and for a number above `max`.
     private static int number(String text, int start, int end, int max) {
         int value = 0;
         for (int i = start; i < end; i++) {
@@ -56,7 +57,7 @@ public final class InetText {
             return null;
         }
         if (bits >= 0) {
-            // An inet must say as much of the address as its network has.
+            // An inet must spell out at least the bytes of its network prefix.
             return isCidr || bits <= known ? new Inet(address, bits) : null;
         }
         if (parts.length == 4) {
@@ -65,7 +66,8 @@ public final class InetText {
         return isCidr ? new Inet(address, classBits(address[0] & 0xFF, known)) : null;
     }
 
-    /// By the old classes of networks, but not less than is known of the address.
+    /// Returns the prefix length of the address's network class, but at least the `known` bits that
+    /// were written.
     private static int classBits(int first, int known) {
         int bits = 8;
         if (first >= 240) {
@@ -97,7 +99,8 @@ public final class InetText {
         return new Inet(address, bits < 0 ? 128 : bits);
     }
 
-    /// Answers how many bytes were read, -1 if there is something else than words.
+    /// Reads colon-separated 16-bit groups. Returns the number of bytes read, or -1 if the text is
+    /// invalid.
     private static int readWords(String text, byte[] address, int start) {
         int at = start;
         var parts = ValueLimit.split(text, ":");
@@ -130,7 +133,7 @@ public final class InetText {
         return value;
     }
 
-    /// The address alone.
+    /// Formats the address without its prefix length.
     public static String host(Inet value) {
         byte[] address = value.address();
         return address.length == 4 ? dotted(address, 0) : words(address);
@@ -146,7 +149,8 @@ public final class InetText {
                 + (address[start + 3] & 0xFF);
     }
 
-    /// With `::` for the longest run of zeros, and the old form for IPv4 addresses inside.
+    /// Formats an IPv6 address, with `::` for the longest run of zeros and dotted form for an
+    /// embedded IPv4 address.
     private static String words(byte[] address) {
         int[] words = new int[WORDS];
         for (int i = 0; i < WORDS; i++) {

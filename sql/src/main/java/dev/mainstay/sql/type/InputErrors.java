@@ -3,7 +3,7 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// The complaints that input functions share, in PostgreSQL's words.
+/// The errors that input functions share, with PostgreSQL's messages.
 public final class InputErrors {
 
     private InputErrors() {}

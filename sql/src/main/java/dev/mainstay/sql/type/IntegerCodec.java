@@ -38,7 +38,7 @@ final class IntegerCodec implements Codec {
             i++;
         }
         int first = i;
-        // Negative, because the range has one more number on that side.
+        // Accumulates negatively, because the negative range is larger by one.
         long value = 0;
         for (; i < end && Ascii.isDigit(text.charAt(i)); i++) {
             int digit = text.charAt(i) - '0';

@@ -1,5 +1,5 @@
 package dev.mainstay.sql.type;
 
-/// An interval. Equality is that of the parts; `1 month` and `30 days` are equal only to the type's
-/// codec.
+/// An interval. `equals` compares the fields, so only the type's codec finds `1 month` and `30
+/// days` equal.
 public record Interval(int months, int days, long micros) {}

@@ -4,12 +4,12 @@ import dev.mainstay.sql.error.Interrupts;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// A jsonb value. Equal numbers are equal values, whatever digits they show. The arrays inside are
-/// only for reading. The constructors check for interrupts, on behalf of every loop that builds a
-/// value.
+/// A jsonb value. Numbers compare by value, whatever their scale. The arrays inside must not be
+/// modified. The constructors check for interrupts, so every loop that builds a value can be
+/// cancelled.
 public sealed interface Json extends Comparable<Json> {
 
-    /// JSON's null, which is a value and no missing one.
+    /// JSON's null, which is a value, unlike SQL's NULL.
     record Null() implements Json {
         public static final Null VALUE = new Null();
     }
@@ -54,7 +54,7 @@ public sealed interface Json extends Comparable<Json> {
         }
     }
 
-    /// An object: keys in [#compareKeys]' order, each once, and their values.
+    /// A JSON object: unique keys in the order of [#compareKeys], and their values.
     record Members(String[] keys, Json[] values) implements Json {
 
         public static final Members EMPTY = new Members(new String[0], new Json[0]);
@@ -72,7 +72,7 @@ public sealed interface Json extends Comparable<Json> {
             return index < 0 ? null : values[index];
         }
 
-        /// Where the key is, or `-1 - place` where it would be.
+        /// Returns the key's index, or `-1 - insertionPoint` if the key is absent.
         public int indexOf(String key) {
             return Arrays.binarySearch(keys, key, Json::compareKeys);
         }
@@ -98,7 +98,7 @@ public sealed interface Json extends Comparable<Json> {
         return new Numeral(Numeric.of(value));
     }
 
-    /// The order of an object's keys: shorter ones first, in bytes of UTF-8.
+    /// Orders object keys by their length in UTF-8, then bytewise.
     static int compareKeys(String a, String b) {
         int order = Texts.byteLength(a) - Texts.byteLength(b);
         return order != 0 ? order : Texts.compare(a, b);
@@ -108,8 +108,8 @@ public sealed interface Json extends Comparable<Json> {
         return !(this instanceof Array) && !(this instanceof Members);
     }
 
-    /// As jsonb's operators: null, texts, numbers, booleans, arrays, objects; containers by their
-    /// size first. Outermost, an empty array comes before everything.
+    /// Orders as jsonb does: null, strings, numbers, booleans, arrays, objects. Containers compare
+    /// by size first. At the top level an empty array sorts before everything.
     @Override
     default int compareTo(Json other) {
         boolean isArray = this instanceof Array;

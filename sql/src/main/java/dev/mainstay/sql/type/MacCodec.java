@@ -46,8 +46,9 @@ final class MacCodec implements Codec {
         return size == 8 && digits == 12 ? widen(value) : value;
     }
 
-    /// Six bytes may come alone with one digit each; else there are two a group, but not between
-    /// colons, or three, but not between dots.
+    /// Checks the grouping of a macaddr and pads single digits. It may have six groups of one byte
+    /// (no dots), three groups (no colons), or one or two groups (no dots). Returns an invalid text
+    /// otherwise.
     private static String withZeros(String text) {
         if (text.indexOf(':') >= 0 && text.indexOf('-') >= 0) {
             return "";
@@ -65,7 +66,7 @@ final class MacCodec implements Codec {
         return parts.length <= 3 && text.indexOf(refused) < 0 ? text : "";
     }
 
-    /// FF FE stands in the middle of six bytes that became eight.
+    /// Converts a macaddr to a macaddr8 by inserting FF FE in the middle.
     public static long widen(long six) {
         return (six >>> 24) << 40 | 0xFFFEL << 24 | (six & 0xFF_FFFFL);
     }

@@ -14,7 +14,7 @@ final class MoneyCodec implements Codec {
         private int at;
         private boolean isNegative;
 
-        /// Negative, because the range has one more number on that side.
+        /// Accumulated negatively, because the negative range is larger by one.
         private long value;
 
         Reader(String text) {

@@ -12,7 +12,7 @@ import java.util.StringJoiner;
 /// Multiranges of one range type, as `{[1,3),[5,9)}`.
 public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec {
 
-    /// The ranges in order, with those made one that touch or overlap.
+    /// Sorts the ranges, and merges those that touch or overlap.
     public PgMultirange of(Collection<PgRange> parts) {
         var order = ranges.order();
         var sorted = new CheckedList<>(parts);
@@ -61,7 +61,7 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
         return of(parts);
     }
 
-    /// Behind the bracket that closes the range, or behind the word for the empty one.
+    /// Returns the index after the range's closing bracket, or after the word `empty`.
     private static int rangeEnd(String text, int start) {
         if (text.regionMatches(true, start, "empty", 0, 5)) {
             return start + 5;

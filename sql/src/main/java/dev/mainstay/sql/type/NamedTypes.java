@@ -5,8 +5,8 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The types of a row's fields, and what the fields are called. A [PgRecord] has one where JSON
-/// shall see the names; a plain list of types will do where nobody asks.
+/// The types of a row's fields, together with the fields' names. A [PgRecord] carries this list
+/// where JSON output needs the names; elsewhere a plain list of types is enough.
 public final class NamedTypes extends AbstractList<PgType> {
 
     private final List<String> names;
@@ -19,7 +19,7 @@ public final class NamedTypes extends AbstractList<PgType> {
         this.typmods = typmods;
     }
 
-    /// Of fields without type modifiers.
+    /// Creates the list for fields without type modifiers.
     public static NamedTypes of(List<String> names, List<PgType> types) {
         return of(names, types, Collections.nCopies(types.size(), -1));
     }
@@ -31,8 +31,7 @@ public final class NamedTypes extends AbstractList<PgType> {
         return new NamedTypes(List.copyOf(names), List.copyOf(types), List.copyOf(typmods));
     }
 
-    /// The type modifier of a field, as the 6 and 2 of `numeric(6,2)`; -1 if it has none, or if the
-    /// maker of the row did not know it.
+    /// Returns a field's type modifier, or -1 if it has none or the row's creator did not know it.
     public int typmod(int index) {
         return typmods.get(index);
     }
@@ -51,7 +50,7 @@ public final class NamedTypes extends AbstractList<PgType> {
         return types.size();
     }
 
-    /// Other names are another list.
+    /// Unlike plain lists, two lists differ if their names or typmods do.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof NamedTypes n

@@ -8,18 +8,17 @@ import java.math.BigInteger;
 import java.math.RoundingMode;
 import org.jspecify.annotations.Nullable;
 
-/// A numeric: a decimal number of any size with the number of digits that it shows behind the
-/// point, or NaN or an infinity.
+/// A numeric value: a decimal of arbitrary precision with a display scale, or NaN, or an infinity.
 ///
-/// Equal are numbers of the same size: `1.0` and `1.00`. NaN equals itself and is the greatest.
-/// Numbers that fit a `long` without their point cost no `BigInteger`.
+/// Equality ignores the scale, so `1.0` equals `1.00`. NaN equals itself and sorts last. A number
+/// whose unscaled value fits a `long` needs no `BigInteger`.
 public final class Numeric implements Comparable<Numeric> {
 
     public static final int MAX_SCALE = 16_383;
 
     private static final int MAX_INTEGER_DIGITS = 131_072;
 
-    /// Instead of a scale; `small` then orders the special values.
+    /// The `scale` of NaN and the infinities. `small` then gives their sort order.
     private static final int SPECIAL = -1;
 
     public static final Numeric NEGATIVE_INFINITY = new Numeric(-1, null, SPECIAL);
@@ -45,7 +44,7 @@ public final class Numeric implements Comparable<Numeric> {
         return new Numeric(value, null, 0);
     }
 
-    /// `unscaled / 10^scale`, which shows `scale` digits behind the point.
+    /// Returns `unscaled / 10^scale`, with that display scale.
     public static Numeric of(long unscaled, int scale) {
         assert scale >= 0 && scale <= MAX_SCALE : scale;
         return new Numeric(unscaled, null, scale);
@@ -58,7 +57,7 @@ public final class Numeric implements Comparable<Numeric> {
         return of(new BigDecimal(unscaled, scale));
     }
 
-    /// Shows the digits behind the point that `value` has.
+    /// Converts `value` and keeps its scale.
     public static Numeric of(BigDecimal value) {
         if (value.scale() > MAX_SCALE
                 || (long) value.precision() - value.scale() > MAX_INTEGER_DIGITS) {
@@ -104,18 +103,18 @@ public final class Numeric implements Comparable<Numeric> {
         return big == null ? BigInteger.valueOf(small) : big;
     }
 
-    /// Of a finite number.
+    /// Converts this number, which must be finite.
     public BigDecimal toBigDecimal() {
         assert isFinite();
         return big == null ? BigDecimal.valueOf(small, scale) : new BigDecimal(big, scale);
     }
 
-    /// Whether its digits fit a `long`: then they are [#smallValue].
+    /// Returns true if the number is finite and its unscaled value fits [#smallValue].
     public boolean isSmall() {
         return scale >= 0 && big == null;
     }
 
-    /// Whether it also shows no digits behind the point.
+    /// Returns true if the number [#isSmall] and has scale 0.
     public boolean isSmallInteger() {
         return scale == 0 && big == null;
     }
@@ -147,7 +146,7 @@ public final class Numeric implements Comparable<Numeric> {
         return scale < 0 ? this : other;
     }
 
-    /// Whether the digits fit a `long` at that scale; a sum of two such may overflow still.
+    /// Returns true if the unscaled value at scale `to` is within half the range of a `long`.
     private boolean fitsAt(int to) {
         int power = to - scale;
         if (big != null || power >= PowersOfTen.COUNT) {
@@ -200,14 +199,14 @@ public final class Numeric implements Comparable<Numeric> {
         return signum() == other.signum() ? INFINITY : NEGATIVE_INFINITY;
     }
 
-    /// The quotient with as many digits as PostgreSQL shows.
+    /// Divides, with the result scale that PostgreSQL chooses.
     public Numeric divide(Numeric other) {
         return scale < 0 || other.scale < 0
                 ? divideSpecial(other)
                 : divide(other, NumericScale.ofQuotient(this, other));
     }
 
-    /// The quotient of finite numbers, rounded.
+    /// Divides finite numbers, and rounds to scale `to`.
     public Numeric divide(Numeric other, int to) {
         checkDivisor(other);
         int power = to + other.scale - scale;
@@ -249,7 +248,7 @@ public final class Numeric implements Comparable<Numeric> {
         }
     }
 
-    /// The quotient without what is behind the point.
+    /// Divides, and truncates the quotient to an integer.
     public Numeric divideWhole(Numeric other) {
         if (scale < 0 || other.scale < 0) {
             return divideSpecial(other);
@@ -258,7 +257,7 @@ public final class Numeric implements Comparable<Numeric> {
         return of(toBigDecimal().divide(other.toBigDecimal(), 0, RoundingMode.DOWN));
     }
 
-    /// What [#divideWhole] leaves; has the sign of this number.
+    /// Returns the remainder of [#divideWhole], which has the sign of this number.
     public Numeric remainder(Numeric other) {
         if (isNaN() || other.isNaN()) {
             return NAN;
@@ -277,7 +276,7 @@ public final class Numeric implements Comparable<Numeric> {
         return of(toBigDecimal().remainder(other.toBigDecimal()).setScale(to));
     }
 
-    /// Shows `to` digits behind the point; a negative `to` rounds before it.
+    /// Rounds to scale `to`. A negative scale rounds to the left of the point.
     public Numeric round(int to) {
         return toScale(to, RoundingMode.HALF_UP);
     }
@@ -297,7 +296,7 @@ public final class Numeric implements Comparable<Numeric> {
         return of(to < 0 ? rounded.setScale(0) : rounded);
     }
 
-    /// The same number without zeros at the end of its digits behind the point.
+    /// Removes trailing zeros after the point.
     public Numeric trim() {
         if (scale <= 0) {
             return this;

@@ -8,12 +8,12 @@ import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.util.Locale;
 
-/// numeric.
+/// The codec of numeric.
 public final class NumericCodec implements Codec {
 
     private static final int HEADER = 4;
 
-    /// More characters than any number's digits, with its sign and point.
+    /// Longer than the text of any valid number, including sign and point.
     private static final int LONGEST = 150_000;
 
     private static final int NEGATIVE = 0x4000;
@@ -26,7 +26,7 @@ public final class NumericCodec implements Codec {
         return fit(read(text), typmod);
     }
 
-    /// A number as text input understands it.
+    /// Parses a number without applying a typmod.
     public static Numeric read(String text) {
         var word = Ascii.trim(text);
         int first = word.startsWith("-") || word.startsWith("+") ? 1 : 0;
@@ -79,7 +79,8 @@ public final class NumericCodec implements Codec {
         return Numeric.of(new BigDecimal(number.unscaledValue(), (int) scale));
     }
 
-    /// Without zeros in front: to read as many digits as a statement can have would take minutes.
+    /// Strips leading zeros and rejects what is still too long: parsing as many digits as a
+    /// statement can hold would take minutes.
     private static String shortened(String mantissa) {
         int first = Ascii.isDigit(mantissa.charAt(0)) ? 0 : 1;
         int begin = first;
@@ -222,14 +223,14 @@ public final class NumericCodec implements Codec {
         var number = (Numeric) value;
         if (!number.isFinite()) {
             int sign = number.isNaN() ? NAN : number.signum() > 0 ? INFINITY : NEGATIVE_INFINITY;
-            // PostgreSQL leaves this in the place of an infinity's scale.
+            // PostgreSQL sends this value as the scale of an infinity.
             int scale = number.isNaN() ? 0 : 0x20;
             return ByteBuffer.allocate(8).putInt(0).putInt(sign << 16 | scale).array();
         }
         if (number.signum() == 0) {
             return ByteBuffer.allocate(8).putShort(6, (short) number.scale()).array();
         }
-        // Whole groups behind the point.
+        // Pads the fraction to whole groups of four digits.
         int behind = (number.scale() + NumericScale.GROUP - 1) / NumericScale.GROUP;
         var unscaled = number.toBigDecimal().abs().setScale(behind * 4).unscaledValue();
         short[] groups = groups(unscaled);
@@ -248,7 +249,7 @@ public final class NumericCodec implements Codec {
         return out.array();
     }
 
-    /// Base 10,000, greatest first.
+    /// Splits a number into base-10,000 digits, most significant first.
     private static short[] groups(BigInteger unscaled) {
         if (unscaled.bitLength() >= 64) {
             return groups(unscaled.toString());

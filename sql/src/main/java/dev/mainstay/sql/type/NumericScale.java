@@ -3,13 +3,13 @@ package dev.mainstay.sql.type;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 
-/// How many digits behind the point PostgreSQL gives a result: at least 16 significant ones,
-/// counted by its groups of four digits.
+/// Chooses the scale of a computed numeric as PostgreSQL does: at least 16 significant digits,
+/// estimated in groups of four.
 public final class NumericScale {
 
     public static final int MIN_SIGNIFICANT = 16;
 
-    /// What computed results show at most; exact ones may have more.
+    /// The largest scale of an inexact result. Exact results may have more.
     public static final int MAX_SHOWN = 1000;
 
     static final int GROUP = 4;
@@ -24,7 +24,7 @@ public final class NumericScale {
         return limit(MIN_SIGNIFICANT - weight * GROUP, Math.max(dividend.scale(), divisor.scale()));
     }
 
-    /// As for two numerics, for numbers that may be too long to be some.
+    /// Returns the scale of a quotient whose operands may be too long for a [Numeric].
     public static int ofQuotient(BigDecimal dividend, BigDecimal divisor) {
         int dividendWeight = weight(dividend);
         int divisorWeight = weight(divisor);
@@ -44,7 +44,7 @@ public final class NumericScale {
         return number.abs().movePointLeft(weight * GROUP).setScale(0, RoundingMode.DOWN).intValue();
     }
 
-    /// `scale`, or `least` if that is more, within what is allowed.
+    /// Returns the greater of `scale` and `least`, clamped to the allowed range.
     public static int limit(int scale, int least) {
         return Math.min(Math.max(Math.max(scale, least), 0), MAX_SHOWN);
     }
@@ -63,7 +63,7 @@ public final class NumericScale {
         return digits - number.scale() - 1;
     }
 
-    /// The first group itself, from 1 to 9,999; 0 for 0.
+    /// Returns the leading base-10,000 digit, from 1 to 9,999; 0 for 0.
     private static int firstGroup(Numeric number) {
         if (number.signum() == 0) {
             return 0;

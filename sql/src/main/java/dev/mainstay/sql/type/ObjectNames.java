@@ -3,11 +3,11 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.error.SqlException;
 import org.jspecify.annotations.Nullable;
 
-/// Names for the oids of the reg* types, such as regclass. They come from the catalog, so whoever
-/// has one gives them to the session's [Formats].
+/// Converts between oids and names for the reg* types, such as regclass. The names come from the
+/// catalog, so code that has a catalog puts an implementation into the session's [Formats].
 public interface ObjectNames {
 
-    /// Knows none: oids stay numbers.
+    /// Resolves no names, and prints oids as numbers.
     ObjectNames NONE =
             new ObjectNames() {
                 @Override
@@ -21,14 +21,16 @@ public interface ObjectNames {
                 }
             };
 
-    /// What `name` means, with a schema or without.
+    /// Returns the oid for a name, which may be schema-qualified.
     ///
-    /// @param type the reg* type's oid, which says what kind of object it is
+    /// @param type the reg* type's oid, which selects the kind of object
     long oid(int type, String name);
 
-    /// As it must be written to be found again; the number if there is no such object.
+    /// Returns the name, quoted and qualified so that it resolves to the object again, or the oid's
+    /// digits if there is no such object.
     String name(int type, long oid);
 
-    /// Fails if a domain does not accept a value, which the catalog knows as well.
+    /// Throws if a value violates a domain's constraints. The method is here because it needs the
+    /// catalog too.
     default void checkDomain(int domain, @Nullable Object value) {}
 }

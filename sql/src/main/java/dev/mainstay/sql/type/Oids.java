@@ -3,7 +3,7 @@ package dev.mainstay.sql.type;
 /// The oids of PostgreSQL's built-in types, which drivers have compiled in.
 public final class Oids {
 
-    /// Smaller ones belong to built-in objects, of any kind.
+    /// The first oid of user-defined objects, PostgreSQL's `FirstNormalObjectId`.
     public static final int FIRST_OF_USERS = 16_384;
 
     public static final int BOOL = 16;

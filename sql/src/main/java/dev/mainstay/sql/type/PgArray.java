@@ -5,14 +5,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// An array: its elements in row-major order, with the length and the lower bound of each
-/// dimension. The empty array has no dimension. The arrays inside are only for reading.
+/// dimension. The empty array has no dimensions. The Java arrays inside must not be modified.
 public record PgArray(
         PgType elementType, int[] lengths, int[] lowerBounds, @Nullable Object[] elements) {
 
     private static final int[] NONE = {};
     private static final int[] ONE = {1};
 
-    /// Every loop that makes such values can be interrupted here.
+    /// Checks for interrupts, so every loop that builds arrays can be cancelled.
     public PgArray {
         Interrupts.check();
     }

@@ -2,7 +2,7 @@ package dev.mainstay.sql.type;
 
 import java.util.List;
 
-/// Ranges in their order, none empty, with a gap between each and the next.
+/// A multirange: sorted, non-empty ranges that neither overlap nor touch.
 public record PgMultirange(List<PgRange> ranges) {
 
     public static final PgMultirange EMPTY = new PgMultirange(List.of());

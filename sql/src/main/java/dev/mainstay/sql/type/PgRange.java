@@ -2,8 +2,7 @@ package dev.mainstay.sql.type;
 
 import org.jspecify.annotations.Nullable;
 
-/// A range. A null value of a bound is an infinite one. The empty range has no bounds; there is
-/// one.
+/// A range. A bound with a null value is infinite. [#EMPTY] is the only empty range.
 public record PgRange(Bound lower, Bound upper) {
 
     public record Bound(@Nullable Object value, boolean isInclusive, boolean isLower) {
@@ -12,7 +11,8 @@ public record PgRange(Bound lower, Bound upper) {
             return value == null;
         }
 
-        /// The other side's bound at the same place: what ends here, or begins.
+        /// Returns the complementary bound at the same value: where this bound begins a range, the
+        /// result ends one, and the reverse.
         public Bound flip() {
             return new Bound(value, !isInclusive, !isLower);
         }

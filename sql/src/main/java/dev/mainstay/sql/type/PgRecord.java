@@ -6,16 +6,16 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A row as a value. `types` are those of the fields, which the value carries because `record` does
-/// not say them; `typeOid` is the composite type's, or that of `record`.
+/// A composite value. It carries its fields' `types`, because the type `record` does not define
+/// them. `typeOid` is the oid of the composite type or of `record`.
 public record PgRecord(int typeOid, List<PgType> types, @Nullable Object[] fields) {
 
-    /// Every loop that makes such values can be interrupted here.
+    /// Checks for interrupts, so every loop that builds rows can be cancelled.
     public PgRecord {
         Interrupts.check();
     }
 
-    /// What the fields are called; empty if the value does not know.
+    /// Returns the fields' names, or an empty list if the value does not carry them.
     public List<String> names() {
         return types instanceof NamedTypes named ? named.names() : List.of();
     }

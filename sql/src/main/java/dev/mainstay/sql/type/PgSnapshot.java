@@ -2,8 +2,8 @@ package dev.mainstay.sql.type;
 
 import java.util.List;
 
-/// A pg_snapshot: transactions below `min` are over, those from `max` on have not begun, and
-/// `running`, in order, are neither. Numbers without a sign.
+/// A pg_snapshot. Transactions below `min` have ended, those from `max` on have not begun, and
+/// `running` lists, in order, those in progress. The ids are unsigned.
 public record PgSnapshot(long min, long max, List<Long> running) {
 
     public PgSnapshot {

@@ -5,10 +5,9 @@ import dev.mainstay.sql.kind.TypeKind;
 
 /// A type as `pg_type` describes it. Oids that do not apply are 0.
 ///
-/// @param kind b base, c composite, d domain, e enum, p pseudo, r range, m multirange
-/// @param length in bytes; -1 for a varying one, -2 for a C string
+/// @param length in bytes; -1 for variable length, -2 for a C string
 /// @param relation the table of a composite type
-/// @param base what a domain is made of, with `baseTypmod`
+/// @param base the base type of a domain, with `baseTypmod`
 public record PgType(
         int oid,
         int namespace,

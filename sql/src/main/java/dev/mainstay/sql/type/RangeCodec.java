@@ -9,7 +9,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Ranges over one type.
+/// The codec for ranges of one element type.
 public record RangeCodec(PgType element) implements Codec {
 
     private static final int EMPTY = 1;

@@ -5,7 +5,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
-/// A range's text form taken apart, as `[1,"a b")`.
+/// Parses a range literal, such as `[1,"a b")`, into its bounds.
 final class RangeLiteral {
 
     private final String text;
@@ -112,7 +112,7 @@ final class RangeLiteral {
                 .withDetail(detail);
     }
 
-    /// Writes a bound so that it is read back.
+    /// Appends a bound, quoted if necessary.
     static void append(StringBuilder text, String bound) {
         boolean needsQuotes = bound.isEmpty();
         for (int i = 0; i < bound.length(); i++) {

@@ -6,11 +6,11 @@ import dev.mainstay.sql.type.PgRange.Bound;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Ranges over one type: how their bounds compare, and what follows for whole ranges.
+/// Compares and combines the bounds and ranges of one element type.
 public record RangeOrder(PgType element) {
 
-    /// Negative if `a` is before `b`. An exclusive lower bound begins behind its value, an
-    /// exclusive upper one ends before it.
+    /// Compares two bounds. An exclusive lower bound lies just after its value, and an exclusive
+    /// upper bound just before it.
     public int compare(Bound a, Bound b) {
         if (a.isInfinite() || b.isInfinite()) {
             int left = !a.isInfinite() ? 0 : a.isLower() ? -1 : 1;
@@ -29,7 +29,7 @@ public record RangeOrder(PgType element) {
         return bound.isInclusive() ? 0 : bound.isLower() ? 1 : -1;
     }
 
-    /// The range between two bounds, in the form that types with steps prefer: `[1,5)`.
+    /// Creates the range between two bounds. Discrete types get the canonical form `[1,5)`.
     public PgRange between(Bound lower, Bound upper) {
         if (!lower.isInfinite() && !upper.isInfinite()) {
             int order =
@@ -91,7 +91,7 @@ public record RangeOrder(PgType element) {
         return number + 1;
     }
 
-    /// The empty range first, then by the lower and by the upper bound.
+    /// Sorts the empty range first, then by lower and by upper bound.
     public int compare(PgRange a, PgRange b) {
         if (a.isEmpty() || b.isEmpty()) {
             return Boolean.compare(b.isEmpty(), a.isEmpty());
@@ -114,14 +114,14 @@ public record RangeOrder(PgType element) {
                 && compare(b.lower(), a.upper()) <= 0;
     }
 
-    /// Whether one begins where the other ends.
+    /// Returns true if one range begins where the other ends.
     public boolean areAdjacent(PgRange a, PgRange b) {
         return !a.isEmpty()
                 && !b.isEmpty()
                 && (meet(a.upper(), b.lower()) || meet(b.upper(), a.lower()));
     }
 
-    /// Whether nothing lies between an upper bound and a lower one, and nothing in both.
+    /// Returns true if an upper and a lower bound leave no gap and do not overlap.
     public boolean meet(Bound upper, Bound lower) {
         return !upper.isInfinite()
                 && !lower.isInfinite()
@@ -135,12 +135,12 @@ public record RangeOrder(PgType element) {
                 : PgRange.EMPTY;
     }
 
-    /// The smallest range that has both in it.
+    /// Returns the smallest range that contains both ranges.
     public PgRange hull(PgRange a, PgRange b) {
         if (a.isEmpty() || b.isEmpty()) {
             return a.isEmpty() ? b : a;
         }
-        // Of two equal bounds, which may look different, PostgreSQL shows the second.
+        // If two bounds are equal but print differently, PostgreSQL keeps the second.
         return new PgRange(smaller(b.lower(), a.lower()), greater(b.upper(), a.upper()));
     }
 
@@ -152,14 +152,14 @@ public record RangeOrder(PgType element) {
         return compare(a, b) >= 0 ? a : b;
     }
 
-    /// What of `a` lies before `b`.
+    /// Returns the part of `a` that lies before `b`.
     public PgRange before(PgRange a, PgRange b) {
         return compare(a.lower(), b.lower()) < 0
                 ? between(a.lower(), smaller(a.upper(), b.lower().flip()))
                 : PgRange.EMPTY;
     }
 
-    /// What of `a` lies behind `b`.
+    /// Returns the part of `a` that lies after `b`.
     public PgRange behind(PgRange a, PgRange b) {
         return compare(a.upper(), b.upper()) > 0
                 ? between(greater(a.lower(), b.upper().flip()), a.upper())

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Rows of one composite type, or of `record`, whose fields only its values know.
+/// The codec of one composite type, or of `record`, whose values carry their own field types.
 ///
-/// A dropped column stays a field, of type void and null; text and binary form leave it out.
+/// A dropped column remains as a null field of type void. The text and binary formats omit it.
 public record RecordCodec(int type, List<Field> fields) implements Codec {
 
     public record Field(PgType type, int typmod) {}
@@ -145,7 +145,7 @@ public record RecordCodec(int type, List<Field> fields) implements Codec {
         return bytes.toByteArray();
     }
 
-    /// By the fields in their order. NULL sorts last.
+    /// Compares the fields in order. NULL sorts last.
     @Override
     public int compare(Object a, Object b) {
         var left = ((PgRecord) a).withoutDropped();

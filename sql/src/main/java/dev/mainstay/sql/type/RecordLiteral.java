@@ -4,7 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
-/// A row's text form, as `(1,"a b",)`, read field by field.
+/// Parses a row literal, such as `(1,"a b",)`, field by field.
 final class RecordLiteral {
 
     private final String text;
@@ -77,7 +77,7 @@ final class RecordLiteral {
                 .withDetail(detail);
     }
 
-    /// Writes a field so that it is read back.
+    /// Appends a field, quoted if necessary.
     static void append(StringBuilder text, String field) {
         ValueLimit.check((long) text.length() + field.length());
         if (!needsQuotes(field)) {

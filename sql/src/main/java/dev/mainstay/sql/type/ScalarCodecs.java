@@ -1,6 +1,6 @@
 package dev.mainstay.sql.type;
 
-/// Numbers, strings, bytes and other types with one value.
+/// Registers the codecs of the scalar types in this package.
 final class ScalarCodecs {
 
     private ScalarCodecs() {}

@@ -90,7 +90,7 @@ final class SnapshotCodec implements Codec {
         return out.array();
     }
 
-    /// It has no order; rows that hold it compare by something at least.
+    /// The type has no order in SQL. Comparing texts lets rows that contain a snapshot be compared.
     @Override
     public int compare(Object a, Object b) {
         return Texts.compare(format(a, Formats.DEFAULT), format(b, Formats.DEFAULT));

@@ -3,7 +3,7 @@ package dev.mainstay.sql.type;
 import java.nio.ByteBuffer;
 import java.util.Locale;
 
-/// Types by which PostgreSQL counts its own: xid8, pg_lsn and tid. All are `Long`s without a sign.
+/// The codecs of the system types xid8, pg_lsn and tid. Their values are unsigned `Long`s.
 final class SystemCodecs {
 
     private static final int BLOCK_SHIFT = 16;
@@ -116,7 +116,7 @@ final class SystemCodecs {
                     return value;
                 }
             } catch (NumberFormatException _) {
-                // Falls through to the complaint.
+                // Falls through to the error below.
             }
             throw InputErrors.invalidSyntax("tid", text);
         }

@@ -60,7 +60,7 @@ class TextCodec implements Codec {
         return value.hashCode();
     }
 
-    /// char(n): has its blanks, which mean nothing.
+    /// char(n): keeps its trailing blanks, but ignores them in comparisons.
     private static final class BlankPadded extends TextCodec {
 
         @Override
@@ -79,7 +79,7 @@ class TextCodec implements Codec {
         }
     }
 
-    /// Types whose value nobody may type in, such as pg_node_tree.
+    /// The codec of a type that has no input, such as pg_node_tree.
     static final class OutputOnly extends TextCodec {
 
         private final String name;

@@ -7,14 +7,14 @@ import dev.mainstay.sql.error.SqlState;
 /// Strings as PostgreSQL sees them in UTF-8: a character is a code point.
 public final class Texts {
 
-    /// What an identifier may have; a name that is longer is cut.
+    /// The maximum length of an identifier. Longer names are truncated.
     public static final int NAME_BYTES = 63;
 
     private static final int TYPMOD_HEADER = 4;
 
     private Texts() {}
 
-    /// The order of the UTF-8 bytes, which is that of code points but not of Java's strings.
+    /// Compares by UTF-8 bytes. That is code point order, which differs from `String.compareTo`.
     public static int compare(String a, String b) {
         int end = Math.min(a.length(), b.length());
         for (int i = 0; i < end; i++) {
@@ -28,12 +28,12 @@ public final class Texts {
         return a.length() - b.length();
     }
 
-    /// In code points.
+    /// Returns the length in code points.
     public static int length(String text) {
         return text.codePointCount(0, text.length());
     }
 
-    /// In bytes of UTF-8.
+    /// Returns the length in UTF-8 bytes.
     public static int byteLength(String text) {
         int bytes = text.length();
         for (int i = 0; i < text.length(); i++) {
@@ -46,7 +46,7 @@ public final class Texts {
         return bytes;
     }
 
-    /// The longest start that has no more bytes than that and ends with a whole character.
+    /// Truncates to at most `bytes` UTF-8 bytes, at a character boundary.
     public static String clip(String text, int bytes) {
         if (text.length() * 3L <= bytes) {
             return text;
@@ -71,8 +71,8 @@ public final class Texts {
         return text.substring(0, end);
     }
 
-    /// Cuts a varchar to its type's length: what is cut off must be blank, unless the cast is
-    /// explicit.
+    /// Truncates a varchar to its declared length. Unless the cast is explicit, only blanks may be
+    /// cut off.
     public static String fitVarchar(String text, int typmod, boolean isExplicit) {
         int length = typmod - TYPMOD_HEADER;
         if (typmod < TYPMOD_HEADER || text.length() <= length || length(text) <= length) {
@@ -81,7 +81,7 @@ public final class Texts {
         return cut(text, length, isExplicit, "character varying");
     }
 
-    /// As [#fitVarchar]; pads with blanks what is shorter.
+    /// Truncates like [#fitVarchar], and pads a shorter text with blanks.
     public static String fitBpchar(String text, int typmod, boolean isExplicit) {
         if (typmod < TYPMOD_HEADER) {
             return text;

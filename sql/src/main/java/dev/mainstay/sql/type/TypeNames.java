@@ -2,7 +2,7 @@ package dev.mainstay.sql.type;
 
 import java.util.Map;
 
-/// Types by the names that SQL has for them, as `character varying(10)[]`. Without schemas.
+/// Formats the SQL names of types, such as `character varying(10)[]`, without schemas.
 public final class TypeNames {
 
     private static final int HEADER = 4;
@@ -29,7 +29,7 @@ public final class TypeNames {
 
     private TypeNames() {}
 
-    /// As error messages name a type.
+    /// Returns the name that error messages use.
     public static String format(PgType type) {
         if (type.codec() instanceof ArrayCodec(var element)) {
             return format(element) + "[]";
@@ -38,8 +38,8 @@ public final class TypeNames {
         return name == null ? IdentifierQuoting.quote(type.name()) : name;
     }
 
-    /// As `format_type` shows a column's type. Without a length `character` would mean another type
-    /// than bpchar, and `bit` than bit: those keep their inner names.
+    /// Returns the name that `format_type` shows for a column. Without a typmod, bpchar and bit
+    /// keep their internal names, because `character` and `bit` would imply a length of 1.
     public static String format(PgType type, int typmod) {
         if (type.codec() instanceof ArrayCodec(var element)) {
             return format(element, typmod) + "[]";
@@ -75,7 +75,7 @@ public final class TypeNames {
         return "(" + ((typmod >> 16) & 0xFFFF) + "," + scale + ")";
     }
 
-    /// The fields in the upper half, the precision below.
+    /// The typmod has the field mask in its upper half and the precision in its lower half.
     private static String interval(int typmod) {
         var fields =
                 switch (typmod >> 16) {

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// PostgreSQL's built-in types, the row types of its catalogs included. Types that users make come
-/// from the catalog, which asks here too.
+/// PostgreSQL's built-in types, including the row types of its catalogs. User-defined types come
+/// from the catalog, which also consults this class.
 public final class Types {
 
     private static final Map<Integer, PgType> BUILT_IN = new Loader().load();
@@ -23,7 +23,7 @@ public final class Types {
         return BUILT_IN.get(oid);
     }
 
-    /// The type that must exist, as `Types.get(Oids.INT4)`.
+    /// Returns a type that must exist, as in `Types.get(Oids.INT4)`.
     public static PgType get(int oid) {
         return Objects.requireNonNull(of(oid), () -> "no type " + oid);
     }
@@ -32,7 +32,7 @@ public final class Types {
         return BUILT_IN.values();
     }
 
-    /// Makes a type after those that it is made of.
+    /// Creates the types from the seed data, each after the types that it depends on.
     private static final class Loader {
 
         private final Map<Integer, Seed.Row> rows = new HashMap<>();
@@ -92,7 +92,7 @@ public final class Types {
             };
         }
 
-        /// What the catalog says of a range type, found by one of its columns.
+        /// Returns the `pg_range` row whose `column` holds `oid`.
         private static Seed.Row range(String column, int oid) {
             return Seed.of("pg_range").rows().stream()
                     .filter(row -> row.oid(column) == oid)

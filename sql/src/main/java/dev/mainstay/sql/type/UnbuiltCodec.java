@@ -2,7 +2,7 @@ package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.SqlException;
 
-/// Stands for a type that exists in the catalog only: whoever touches a value gets 0A000.
+/// The codec of a type that is in the catalog but not implemented. Every operation throws 0A000.
 record UnbuiltCodec(String type) implements Codec {
 
     private SqlException unsupported() {

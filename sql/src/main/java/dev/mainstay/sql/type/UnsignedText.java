@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type;
 
-/// Unsigned numbers read as C's `strtoul` with base 0 does: `0x` and a leading 0 tell the base,
-/// what is no digit ends the number, no digit at all is 0.
+/// Parses unsigned numbers like C's `strtoul` with base 0. A prefix `0x` or `0` selects the base,
+/// the first non-digit ends the number, and a text without digits is 0.
 final class UnsignedText {
 
     private UnsignedText() {}

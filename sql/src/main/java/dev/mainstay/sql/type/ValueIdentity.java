@@ -13,7 +13,7 @@ public final class ValueIdentity {
         return Objects.equals(one, other) && hasSameDigits(one, other);
     }
 
-    /// Of equal values.
+    /// Compares the numeric scales within two values that are known to be equal.
     private static boolean hasSameDigits(@Nullable Object one, @Nullable Object other) {
         return switch (one) {
             case Numeric a when other instanceof Numeric b -> a.scale() == b.scale();

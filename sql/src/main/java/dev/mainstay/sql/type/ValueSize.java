@@ -2,7 +2,7 @@ package dev.mainstay.sql.type;
 
 import org.jspecify.annotations.Nullable;
 
-/// About how many bytes of heap a value takes.
+/// Estimates the heap size of values.
 public final class ValueSize {
 
     private static final int HEADER = 16;

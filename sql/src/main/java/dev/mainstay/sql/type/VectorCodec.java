@@ -11,7 +11,7 @@ final class VectorCodec implements Codec {
         this.elementOid = elementOid;
     }
 
-    /// Asked late: types and their codecs are made together.
+    /// Looks the element type up lazily, because this codec is created while the types are loading.
     private ArrayCodec array() {
         return new ArrayCodec(Types.get(elementOid));
     }

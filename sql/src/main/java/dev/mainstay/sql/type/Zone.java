@@ -2,8 +2,8 @@ package dev.mainstay.sql.type;
 
 import org.jspecify.annotations.Nullable;
 
-/// A time zone: which offset and which abbreviation hold when. `sql.type.time.Zones` finds them by
-/// name.
+/// A time zone, which maps each instant to an offset and an abbreviation. `sql.type.time.Zones`
+/// finds zones by name.
 public final class Zone {
 
     /// A stretch of time with one offset, from `from` inclusive to `to` exclusive, in seconds since
@@ -30,7 +30,7 @@ public final class Zone {
     private final String name;
     private final Rules rules;
 
-    /// The span asked for last. Threads may overwrite each other's: any span will do.
+    /// Caches the last span found. Races are harmless, because any span is a valid entry.
     private @Nullable Span last;
 
     public Zone(String name, Rules rules) {
@@ -58,9 +58,9 @@ public final class Zone {
         return span;
     }
 
-    /// The span of a local time, given as if it were UTC. A time that a change to summer time
-    /// leaves out is read with the offset before the change, one that occurs twice with the offset
-    /// after.
+    /// Returns the span of a local time, which is passed as if it were UTC. A time that a daylight
+    /// saving change skips gets the offset before the change; a time that occurs twice gets the
+    /// offset after it.
     public Span atLocal(long localSeconds) {
         var before = at(localSeconds - DAY);
         if (before.to == Long.MAX_VALUE) {

@@ -1,7 +1,15 @@
-/// Types and their values: text and binary form, comparison, hash. No catalog, no session: what
-/// output depends on comes as [Formats].
+/// SQL types and their values: text and binary formats, comparison and hashing. Start at [Codec],
+/// which each type implements. The package uses no catalog and no session; the settings that output
+/// depends on arrive as [Formats].
 ///
-/// A value is an immutable Java object, null for SQL's NULL. Which one follows from the type:
+/// - Types: [PgType], [Types], [Oids], [TypeNames], and the registry [Codecs].
+/// - Codecs: the classes named `…Codec`. Those named `…Literal`, `…Text` and `…Writer` parse and
+///   print for them, with [BinaryInput], [InputErrors] and [Ascii].
+/// - Operations on values: [Texts], [Floats], [NumericScale], [RangeOrder], [ValueIdentity].
+/// - Memory: [ValueLimit], [ValueSize].
+/// - Values: the classes in the table below.
+///
+/// A value is an immutable Java object, or null for SQL's NULL. Its class follows from its type:
 ///
 /// | SQL | Java |
 /// |---|---|
