@@ -22,11 +22,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/// The calls of operators. What concerns one node ([#digest], [#status], [#hashKv]) asks the home
-/// node; ask through [Database#pinned(String)] for a particular one. Thread-safe.
+/// Operator calls: membership, leadership, status and compaction. Thread-safe.
+///
+/// [#digest], [#status] and [#hashKv] describe a single node, by default the one that serves this
+/// client's reads. Use [Database#pinned(String)] to ask a particular node.
 public final class Admin {
 
-    /// So that the node's own timeout comes first, with a better reason.
+    /// Added to the client's deadline, so that the node's own timeout fires first and gives a
+    /// better reason.
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Calls calls;
@@ -35,15 +38,17 @@ public final class Admin {
         this.calls = calls;
     }
 
-    /// @param leader name of the leader; empty when there is none
-    /// @param clusterId constant for the life of the database
+    /// The members of the cluster.
+    ///
+    /// @param leader the leader's name; empty if there is no leader
+    /// @param clusterId identifies the cluster, and never changes
     public record Members(List<Member> members, String leader, long clusterId) {
 
         public Members {
             members = List.copyOf(members);
         }
 
-        /// The leader, unless there is none.
+        /// Returns the leader, or empty if there is none.
         public Optional<Member> leading() {
             return members.stream()
                     .filter(m -> !leader.isEmpty() && m.name().equals(leader))
@@ -51,19 +56,26 @@ public final class Admin {
         }
     }
 
-    /// @param index log index that the node has applied
-    /// @param state over all keys, leases and settings; equal on all members at an equal index
-    /// @param verdicts over every verdict ever given; likewise
+    /// Checksums of one node's state. Members that have applied the same index have equal
+    /// checksums.
+    ///
+    /// @param index the log index that the node has applied
+    /// @param state the checksum of all keys, leases and settings
+    /// @param verdicts the checksum of the results of all commands applied so far
     public record Digest(long index, long revision, long state, long verdicts) {}
 
+    /// The result of etcd's `HashKV`.
+    ///
     /// @param compactRevision the oldest revision that can still be read
     /// @param hashRevision the revision that was hashed
     public record KvHash(int hash, long compactRevision, long hashRevision) {}
 
-    /// @param version of etcd's API that the node claims
-    /// @param leader the member number of the leader; 0 = none
-    /// @param dbBytes size on disk
-    /// @param dbBytesInUse of which live
+    /// The status of one node, as in etcd's `Status`.
+    ///
+    /// @param version the version of etcd's API that the node reports
+    /// @param leader the leader's member id; 0 if there is no leader
+    /// @param dbBytes the size of the data on disk
+    /// @param dbBytesInUse the part of `dbBytes` that is live data
     public record NodeStatus(
             String version,
             long memberId,
@@ -100,17 +112,19 @@ public final class Admin {
                 });
     }
 
-    /// Hands leadership to the member `target`; returns the new leader's name.
+    /// Transfers leadership to the member named `target`, and returns the new leader's name.
     public String transferLeadership(String target) throws InterruptedException {
         return Pending.await(transferLeadershipAsync(target));
     }
 
-    /// Hands leadership to any other voter; returns the new leader's name.
+    /// Transfers leadership to any other voter, and returns the new leader's name.
     public String transferLeadership() throws InterruptedException {
         return Pending.await(transferLeadershipAsync(""));
     }
 
-    /// @param target a member's name; empty = any other voter
+    /// The asynchronous form of [#transferLeadership(String)].
+    ///
+    /// @param target a member's name, or empty for any other voter
     public CompletionStage<String> transferLeadershipAsync(String target) {
         var request =
                 TransferRequest.newBuilder()
@@ -129,13 +143,16 @@ public final class Admin {
                 });
     }
 
-    /// The digest of the node's state at the first moment when it has applied log index `atLeast`
-    /// (0 = now).
+    /// Waits until the node has applied log index `atLeast`, and returns the digest of its state.
+    /// Pass 0 for the current state.
     public Digest digest(long atLeast) throws InterruptedException {
         return Pending.await(digestAsync(atLeast, false));
     }
 
-    /// @param recompute whether to compare with what is stored: [DataLossException] if it differs
+    /// Like [#digest(long)], and can verify the digest against the stored data.
+    ///
+    /// @param recompute whether to recompute the digest from the stored data
+    /// @throws DataLossException if the recomputed digest differs
     public Digest digest(long atLeast, boolean recompute) throws InterruptedException {
         return Pending.await(digestAsync(atLeast, recompute));
     }
@@ -158,11 +175,12 @@ public final class Admin {
                 });
     }
 
-    /// Removes a member by name and returns those that stay. A member is added by starting its node
-    /// with `--join`. [RefusedException] when another change is under way, or when too few of the
-    /// others answer.
+    /// Removes a member, and returns the remaining members. To add a member, start its node with
+    /// `--join`.
     ///
-    /// @param name as in [#members]
+    /// @param name the member's name, as in [#members]
+    /// @throws RefusedException if another membership change is in progress, or too few other
+    ///   members respond
     public List<Member> removeMember(String name) throws InterruptedException {
         return Pending.await(removeMemberAsync(name));
     }
@@ -209,7 +227,8 @@ public final class Admin {
                 });
     }
 
-    /// etcd's hash over all keys as of `revision` (0 = newest); equal on all members.
+    /// Returns etcd's hash of all keys at `revision`, or at the newest revision for 0. All members
+    /// return the same hash for a revision.
     public KvHash hashKv(long revision) throws InterruptedException {
         return Pending.await(hashKvAsync(revision));
     }
@@ -229,13 +248,15 @@ public final class Admin {
                 });
     }
 
-    /// Makes what is older than `revision` unreadable. [CompactedException] when it is already,
-    /// [FutureRevisionException] when it does not exist yet.
+    /// Discards the history before `revision`, which can then no longer be read or watched.
+    ///
+    /// @throws CompactedException if that revision is already compacted
+    /// @throws FutureRevisionException if that revision does not exist yet
     public void compact(long revision) throws InterruptedException {
         var unused = Pending.await(compactAsync(revision));
     }
 
-    /// @return a stage of the newest revision
+    /// The asynchronous form of [#compact]. The stage yields the newest revision.
     public CompletionStage<Long> compactAsync(long revision) {
         return calls.start(
                 RpcMethods.COMPACT,
@@ -249,7 +270,7 @@ public final class Admin {
                     @Override
                     public void failed(CallFailure fault) {
                         var failure = Faults.of(fault);
-                        // An earlier attempt did it, and its answer was lost.
+                        // An earlier attempt compacted, and its response was lost.
                         if (failure instanceof CompactedException && fault.maybeExecuted()) {
                             complete(calls.cluster().revisions().newest());
                         } else {

@@ -14,12 +14,12 @@ public final class Bytes implements Comparable<Bytes> {
         this.wire = wire;
     }
 
-    /// The UTF-8 form of `text`.
+    /// Encodes `text` as UTF-8.
     public static Bytes of(String text) {
         return new Bytes(ByteString.copyFromUtf8(text));
     }
 
-    /// A copy of `bytes`.
+    /// Copies `bytes`.
     public static Bytes of(byte[] bytes) {
         return new Bytes(ByteString.copyFrom(bytes));
     }
@@ -44,7 +44,7 @@ public final class Bytes implements Comparable<Bytes> {
         return wire.toByteArray();
     }
 
-    /// Read as UTF-8; malformed bytes become U+FFFD.
+    /// Decodes the bytes as UTF-8. Malformed bytes become U+FFFD.
     public String text() {
         return wire.toStringUtf8();
     }

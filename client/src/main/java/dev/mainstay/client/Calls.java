@@ -7,11 +7,12 @@ import java.time.Duration;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// How one view of a database makes its calls: the shared cluster, its deadline, its pin. A value.
+/// What one view of a database needs to make calls: the shared connection, a timeout and an
+/// optional pinned node. Immutable.
 ///
-/// @param timeout from the start of a call to its deadline
-/// @param pin the only node to ask; null = any
-/// @param tokens hears the revision of every answer
+/// @param timeout the time from the start of a call to its deadline
+/// @param pin the only node to ask, or null for any
+/// @param tokens receives the revision of every response
 record Calls(
         ClusterConnection cluster,
         Duration timeout,
@@ -27,15 +28,15 @@ record Calls(
                 cluster.idStream(), cluster.nextIdInStream(), cluster.revisions().newest());
     }
 
-    /// An id for a caller, who may send it more than once.
+    /// Creates an id for the application, which may send it more than once.
     TransactionId newIdForCaller() {
         var id = newId();
         cluster.unsentIds().add(id.low());
         return id;
     }
 
-    /// A call begins under an id that its caller chose: whether it surely was not carried out
-    /// before. [#ends] follows.
+    /// Registers a call under an id that the application chose. Returns true if nothing can have
+    /// been executed under that id before. The call must finish with [#ends].
     boolean isFirstUse(TransactionId id) {
         return isMadeHere(id) && cluster.unsentIds().take(id.low());
     }
@@ -55,7 +56,7 @@ record Calls(
         tokens.accept(revision);
     }
 
-    /// Sends `message`, and completes `pending` with what becomes of it.
+    /// Sends `message`, and completes `pending` with the result.
     <Q, A, P extends Pending<A, ?>> P start(RpcMethod<Q, A> method, Q message, P pending) {
         return start(method, message, deadline(), pending);
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Asks one node again and again for what was committed after a position. One thread.
+/// Polls `ha.changes` on one connection, and groups the rows into transactions. Used by one thread.
 final class ChangeQuery implements AutoCloseable {
 
     private static final String TEXT =
@@ -21,15 +21,16 @@ final class ChangeQuery implements AutoCloseable {
             FROM ha.changes(nullif(?, '')::pg_lsn, ?, ? * interval '1 ms', ?)
             """;
 
-    /// After so many a node ends its answer with the transaction, so that its own stays short.
+    /// After this many rows the node ends the result at the next commit boundary, which keeps its
+    /// own read transaction short.
     private static final int ROWS_MAX = 10_000;
 
     private static final int FETCHED_ROWS = 500;
 
-    /// The rows that a table has come in portions of so many.
+    /// The batch size for a table's existing rows.
     private static final int PORTION = 1_000;
 
-    /// A node that is silent for so long is given up.
+    /// The network timeout, after which a silent node is abandoned.
     private static final int SILENCE_MILLIS = 30_000;
 
     private final Connection connection;
@@ -39,13 +40,13 @@ final class ChangeQuery implements AutoCloseable {
     private @Nullable ResultSet rows;
     private String position = "";
 
-    /// Whether the present answer begins with the rows that there are.
+    /// True if the current query is reading the tables' existing rows.
     private boolean isFromRows;
 
-    /// Whether `rows` stands on a row that belongs to the next transaction.
+    /// True if the cursor is already on the first row of the next transaction.
     private boolean isAhead;
 
-    /// The names in the last row: they seldom change.
+    /// The column names and types of the last row, shared between rows because they seldom change.
     private @Nullable Names names;
 
     private record Names(List<String> key, List<String> columns, List<String> types) {}
@@ -55,7 +56,7 @@ final class ChangeQuery implements AutoCloseable {
         try {
             usualSilence = connection.getNetworkTimeout();
             connection.setNetworkTimeout(Runnable::run, SILENCE_MILLIS);
-            // Else the driver would read all rows at once.
+            // In autocommit mode the driver would fetch all rows at once.
             connection.setAutoCommit(false);
             statement = connection.prepareStatement(TEXT);
             statement.setFetchSize(FETCHED_ROWS);
@@ -81,12 +82,12 @@ final class ChangeQuery implements AutoCloseable {
         rows = statement.executeQuery();
     }
 
-    /// Everything up to here was given.
+    /// Returns the position up to which all changes have been delivered.
     String position() {
         return position;
     }
 
-    /// The next transaction; null at the end of the answer.
+    /// Returns the next transaction, or null at the end of the query's result.
     @Nullable SqlCommit next() throws SQLException {
         var open = Objects.requireNonNull(rows);
         var changes = new ArrayList<RowChange>();
@@ -161,7 +162,7 @@ final class ChangeQuery implements AutoCloseable {
                 : new SqlRow(names.columns, names.types, (@Nullable String[]) array.getArray());
     }
 
-    /// What goes wrong here has no consequence: the connection is lost then.
+    /// Restores the connection's settings and closes it.
     @Override
     public void close() {
         try (connection) {
@@ -169,7 +170,7 @@ final class ChangeQuery implements AutoCloseable {
             connection.setAutoCommit(true);
             connection.setNetworkTimeout(Runnable::run, usualSilence);
         } catch (SQLException e) {
-            // See above.
+            // The connection is broken, so there is nothing to restore.
         }
     }
 }

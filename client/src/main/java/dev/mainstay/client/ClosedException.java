@@ -2,7 +2,7 @@ package dev.mainstay.client;
 
 import org.jspecify.annotations.Nullable;
 
-/// The [Database] was closed, before the call or during it: no later call will be answered either.
+/// Thrown if the [Database] was closed before or during the call. All later calls fail too.
 public final class ClosedException extends UnavailableException {
 
     private static final long serialVersionUID = 1;

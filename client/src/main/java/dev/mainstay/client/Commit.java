@@ -14,15 +14,15 @@ import dev.mainstay.client.proto.TxnRequest;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// One write under one transaction id, from first attempt to answer.
+/// One write under one transaction id, from the first attempt to the response.
 ///
-/// The id's `since` must not be old when the first attempt is made, so a client that has heard
-/// nothing for a while reads a revision first. Steps follow each other, each begun when the last
-/// one's end was heard: no locks.
+/// The id's `since` must be recent at the first attempt, so a client that has had no response for a
+/// while reads a revision first. Each step starts when the previous one has completed, so no locks
+/// are needed.
 abstract class Commit<R> extends Pending<CommitResponse, R> {
 
-    /// No node takes a larger message, whatever its `kv.request_bytes`: that is 10 MiB at most, and
-    /// half a MiB comes on top. A node that is set to less says so itself.
+    /// The largest message that any node accepts: `kv.request_bytes` is at most 10 MiB, plus half a
+    /// MiB of overhead. A node with a lower setting rejects the request itself.
     private static final int REQUEST_BYTES_MAX = 10_752 << 10;
 
     private static final RangeRequest ANY_KEY =
@@ -36,13 +36,13 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
     private final TxnRequest txn;
     private final boolean isIdChosen;
 
-    /// Whether an earlier call may have been carried out under the id.
+    /// True if an earlier call may have been executed under this id.
     private final boolean isRepetition;
 
     private final long deadline;
     private @Nullable TransactionId id;
 
-    /// @param chosen the caller's own id; null = a new one
+    /// @param chosen the application's own id, or null to create one
     Commit(Calls calls, TxnRequest txn, @Nullable TransactionId chosen) {
         this.calls = calls;
         this.txn = txn;
@@ -58,7 +58,7 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
         if (isIdChosen || calls.cluster().revisions().isCurrent()) {
             send();
         } else {
-            // Works without a leader.
+            // A local read works without a leader.
             look(ReadMode.LOCAL);
         }
         return this;
@@ -90,7 +90,7 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
         runs(calls.cluster().start(RpcMethods.COMMIT, request, deadline, calls.pin(), this));
     }
 
-    /// Learns a revision, then sends.
+    /// Reads the current revision, then sends the write.
     private void look(ReadMode mode) {
         var request = ReadRequest.newBuilder().setMode(mode).setRange(ANY_KEY).build();
         runs(calls.cluster().start(RpcMethods.READ, request, deadline, calls.pin(), new Look()));
@@ -147,8 +147,8 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
                             sentAs,
                             fault.status().asException()));
         } else {
-            // Certainly the first attempt, and its `since` was too old: begin anew.
-            // A node that is cut off would say the same old revision again.
+            // Nothing can have been executed, and `since` was too old: start again under a new id.
+            // The read is strict because a partitioned node would return the same old revision.
             id = null;
             calls.cluster().revisions().forget();
             look(ReadMode.STRICT);

@@ -2,7 +2,7 @@ package dev.mainstay.client;
 
 import org.jspecify.annotations.Nullable;
 
-/// What was asked for lies below the history floor: it was compacted.
+/// Thrown if the requested revision has been compacted away.
 public final class CompactedException extends MainstayException {
 
     private static final long serialVersionUID = 1;
@@ -14,7 +14,7 @@ public final class CompactedException extends MainstayException {
         this.compactRevision = compactRevision;
     }
 
-    /// The oldest revision that can still be read, or 0 when the node did not say.
+    /// Returns the oldest revision that can still be read, or 0 if the node did not report it.
     public long compactRevision() {
         return compactRevision;
     }

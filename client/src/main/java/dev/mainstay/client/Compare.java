@@ -4,10 +4,11 @@ import dev.mainstay.client.proto.Compare.CompareResult;
 import dev.mainstay.client.proto.Compare.CompareTarget;
 import java.util.function.BiFunction;
 
-/// A condition on one key, or on every key of a range, as they are before the transaction.
+/// A condition of a [Transaction] on one key, or on every key of a range. It sees the state before
+/// the transaction.
 ///
-/// A key that does not exist compares as zeros, and an empty range like one such key; but no
-/// condition on the *value* of a missing key holds, not even [Values#notEqualTo].
+/// A missing key has 0 as its revisions, version and lease, and an empty range behaves like one
+/// missing key. No condition on the *value* of a missing key holds, not even [Values#notEqualTo].
 public final class Compare {
 
     private final dev.mainstay.client.proto.Compare wire;

@@ -1,6 +1,6 @@
 package dev.mainstay.client;
 
-/// A node found its stored state damaged.
+/// Thrown if a node finds its stored data corrupted.
 public final class DataLossException extends MainstayException {
 
     private static final long serialVersionUID = 1;

@@ -9,13 +9,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// A connection to one database, over as many nodes as it has. Thread-safe; made once and shared.
+/// A connection to all nodes of one cluster. It is thread-safe: create one with [Mainstay#connect]
+/// and share it.
 ///
-/// Reads are strict unless they say otherwise ([RangeOptions#mode]). Calls go to the leader or to a
-/// node that works, and are tried again with growing, random pauses until the deadline.
+/// Reads are linearizable unless [RangeOptions#mode] selects another mode. Each call goes to the
+/// leader or to a working node, and is retried with randomized exponential backoff until its
+/// deadline.
 ///
-/// [#pinned], [#withTimeout] and [#session] give views: they share the connection, and closing one
-/// closes nothing. Close what [Mainstay] gave.
+/// [#pinned], [#withTimeout] and [#session] return views that share this connection. Closing a view
+/// does nothing; close the `Database` that [Mainstay] returned.
 public final class Database implements KeyValueStore, AutoCloseable {
 
     private final Calls calls;
@@ -36,29 +38,29 @@ public final class Database implements KeyValueStore, AutoCloseable {
         return new Database(new Calls(calls.cluster(), timeout, pin, calls.tokens()), true);
     }
 
-    /// A view that asks only the node that reads go to now.
+    /// Returns a view that uses only the node that currently serves this client's reads.
     public Database pinned() {
         return view(calls.timeout(), calls.cluster().router().home());
     }
 
-    /// A view that asks only the node at `endpoint` (`host:port`, its gRPC address), and gives up
-    /// on a call when that node does not answer until the deadline.
+    /// Returns a view that uses only the node whose gRPC address is `endpoint` (`host:port`). A
+    /// call fails if that node does not respond before the deadline.
     public Database pinned(String endpoint) {
         return view(
                 calls.timeout(), calls.cluster().router().node(Mainstay.checkedEndpoint(endpoint)));
     }
 
-    /// A view whose calls have another time from start to deadline.
+    /// Returns a view whose calls have a different timeout.
     public Database withTimeout(Duration timeout) {
         return view(Mainstay.positive(timeout), calls.pin());
     }
 
-    /// A store that reads its own writes from any node, beginning without a token.
+    /// Starts a [Session], which reads its own writes from any node. Its token starts at 0.
     public Session session() {
         return new Session(calls);
     }
 
-    /// Watches a range for what comes from now on. Returns when a node watches.
+    /// Watches a range for changes from now on. Returns once a node has created the watch.
     public Watch watch(KeyRange range) throws InterruptedException {
         return watch(range, WatchOptions.DEFAULT);
     }
@@ -75,17 +77,17 @@ public final class Database implements KeyValueStore, AutoCloseable {
         return new Leases(calls);
     }
 
-    /// Waits at most `patience` for the lock `name`, which then lives with `lease`; empty when it
-    /// was not free in time. Nothing is left behind then.
+    /// Acquires the lock `name`, waiting at most `patience`. The lock is held until it is closed or
+    /// `lease` ends. If the wait times out, this caller leaves the queue and the result is empty.
     ///
-    /// @param name under `name/` lie the keys of those who queue up, and nothing else may
+    /// @param name the waiters' keys are stored under `name/`; store nothing else under that prefix
     public Optional<Lock> lock(String name, Lease lease, Duration patience)
             throws InterruptedException {
         return Lock.acquire(this, name, lease, patience);
     }
 
-    /// Does so on a thread of its own, a virtual one from Java 21 on. Whoever completes or cancels
-    /// the stage gives up waiting, and gets no lock.
+    /// The asynchronous form of [#lock]. It waits on its own thread, which is virtual from Java 21
+    /// on. Completing or cancelling the stage abandons the wait, and the caller gets no lock.
     public CompletionStage<Optional<Lock>> lockAsync(String name, Lease lease, Duration patience) {
         var result = new CompletableFuture<Optional<Lock>>();
         var waiter =
@@ -115,7 +117,7 @@ public final class Database implements KeyValueStore, AutoCloseable {
         return new Admin(calls);
     }
 
-    /// A fresh id for [Transaction#withId]. Use it within minutes of making it.
+    /// Creates an id for [Transaction#withId]. Use it within a few minutes.
     public TransactionId newTransactionId() throws InterruptedException {
         if (!calls.cluster().revisions().isCurrent()) {
             var unused =
@@ -124,8 +126,8 @@ public final class Database implements KeyValueStore, AutoCloseable {
         return calls.newIdForCaller();
     }
 
-    /// What became of the transaction `id`. One that the log has not seen is first made void, so
-    /// the answer is final.
+    /// Finds out whether the transaction `id` was committed. If the cluster has not seen the
+    /// transaction, it first aborts the id, so the result is final.
     public CompletionStage<Outcome> outcomeAsync(TransactionId id) {
         return store.outcomeAsync(id);
     }
@@ -154,7 +156,8 @@ public final class Database implements KeyValueStore, AutoCloseable {
         return store.transactionAsync(transaction);
     }
 
-    /// Ends all calls under way and the connections. Does not wait.
+    /// Fails all calls in progress and closes the connections, without waiting. Does nothing on a
+    /// view.
     @Override
     public void close() {
         if (!isView) {

@@ -2,15 +2,15 @@ package dev.mainstay.client;
 
 import java.util.List;
 
-/// Keys were deleted.
+/// The result of a delete.
 ///
-/// @param revision the revision that it made, or the newest when there was nothing to delete
-/// @param deleted number of keys; -1 when `detailsLost`
-/// @param previous what the keys held before, when it was asked for
-/// @param detailsLost the answer is that of an earlier attempt, and history no longer holds what
-///   was deleted
+/// @param revision the revision of the delete, or the newest revision if nothing was deleted
+/// @param deleted the number of deleted keys; -1 if `detailsLost`
+/// @param previous the deleted entries, if they were requested
+/// @param detailsLost true if an earlier attempt did the delete and the history no longer holds the
+///   deleted entries
 /// @param id the transaction's id
-/// @param node address of the node that answered
+/// @param node the address of the node that responded
 public record DeleteResult(
         long revision,
         long deleted,

@@ -1,6 +1,7 @@
 package dev.mainstay.client;
 
-/// The disk of a node is nearly full: writes are refused until space is freed. Nothing was changed.
+/// Thrown if a node's disk is nearly full. Writes are refused until space is freed. Nothing was
+/// changed.
 public final class DiskFullException extends MainstayException {
 
     private static final long serialVersionUID = 1;

@@ -3,10 +3,10 @@ package dev.mainstay.client;
 import dev.mainstay.client.internal.CallFailure;
 import java.util.Set;
 
-/// From what a node said to what a user catches.
+/// Converts a failed call into the exception that the application catches.
 final class Faults {
 
-    /// What the log can decide.
+    /// The errors that can be the stored result of a transaction.
     private static final Set<Class<? extends MainstayException>> VERDICTS =
             Set.of(
                     LeaseNotFoundException.class,
@@ -23,9 +23,10 @@ final class Faults {
         return fault.isFinal() ? decided(fault) : undecided(fault);
     }
 
-    /// For a transaction, which has an id to ask about.
+    /// Converts the failure of a transaction. An uncertain outcome becomes an exception that
+    /// carries the id.
     static MainstayException of(CallFailure fault, TransactionId id) {
-        // An earlier attempt may have been carried out, and this answer is not about the id.
+        // An earlier attempt may have been executed, and this response does not settle that.
         if (fault.maybeExecuted() && !(fault.isFinal() && isVerdict(fault))) {
             return new OutcomeUnknownException(
                     "outcome of transaction " + id + " unknown: " + story(fault), id, cause(fault));
@@ -33,11 +34,11 @@ final class Faults {
         return of(fault);
     }
 
-    /// Whether the answer is what the log decided under the transaction's id, and not merely this
-    /// node's refusal of this attempt.
+    /// Returns true if the error is the result stored under the transaction's id, and not just one
+    /// node's refusal of one attempt.
     private static boolean isVerdict(CallFailure fault) {
         if (fault.says("too many operations")) {
-            // How many are too many is a setting of each node.
+            // Each node has its own limit on operations.
             return false;
         }
         return VERDICTS.contains(decided(fault).getClass());

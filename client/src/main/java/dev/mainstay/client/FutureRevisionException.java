@@ -1,6 +1,6 @@
 package dev.mainstay.client;
 
-/// The revision asked for does not exist yet.
+/// Thrown if the requested revision does not exist yet.
 public final class FutureRevisionException extends MainstayException {
 
     private static final long serialVersionUID = 1;

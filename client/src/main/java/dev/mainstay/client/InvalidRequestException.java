@@ -1,6 +1,7 @@
 package dev.mainstay.client;
 
-/// The request makes no sense to a node: a key put twice, too many operations. Nothing was changed.
+/// Thrown if a node rejects the request as invalid, for example because it puts a key twice or has
+/// too many operations. Nothing was changed.
 public final class InvalidRequestException extends MainstayException {
 
     private static final long serialVersionUID = 1;

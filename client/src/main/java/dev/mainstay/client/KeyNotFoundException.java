@@ -1,6 +1,7 @@
 package dev.mainstay.client;
 
-/// A put that keeps the value or the lease of a key found no such key. Nothing was changed.
+/// Thrown if a put should keep a key's value or lease, but the key does not exist. Nothing was
+/// changed.
 public final class KeyNotFoundException extends MainstayException {
 
     private static final long serialVersionUID = 1;

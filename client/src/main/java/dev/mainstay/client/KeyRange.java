@@ -3,10 +3,12 @@ package dev.mainstay.client;
 import com.google.protobuf.ByteString;
 import java.util.Objects;
 
-/// Which keys: one, or all from a first one up to, and without, an end.
+/// A single key, or a half-open range of keys. Create one with [#key], [#prefix], [#between] or
+/// [#all].
 ///
 /// @param from the first key
-/// @param end empty = only the key `from`; one zero byte = no end; else the first key left out
+/// @param end the exclusive end. As in etcd, an empty end selects only the key `from`, and a single
+///   zero byte means no upper limit
 public record KeyRange(Bytes from, Bytes end) {
 
     private static final Bytes ZERO = Bytes.of(new byte[1]);
@@ -27,7 +29,7 @@ public record KeyRange(Bytes from, Bytes end) {
         return key(Bytes.of(key));
     }
 
-    /// All keys that begin with `prefix`; the empty one means all keys.
+    /// Selects all keys that begin with `prefix`. The empty prefix selects all keys.
     public static KeyRange prefix(Bytes prefix) {
         var end = prefix.toArray();
         int last = end.length - 1;
@@ -48,12 +50,13 @@ public record KeyRange(Bytes from, Bytes end) {
         return prefix(Bytes.of(prefix));
     }
 
-    /// `from` and every key after it.
+    /// Selects `from` and every key after it.
     public static KeyRange from(Bytes from) {
         return new KeyRange(from, ZERO);
     }
 
-    /// From `from` on, without `end`. Empty when `end` is not after `from`.
+    /// Selects the keys from `from`, inclusive, to `end`, exclusive. The range is empty unless
+    /// `end` is after `from`.
     public static KeyRange between(Bytes from, Bytes end) {
         if (end.isEmpty()) {
             throw new IllegalArgumentException("an end has at least one byte");

@@ -4,11 +4,10 @@ import java.util.List;
 
 /// One version of a key.
 ///
-/// @param createRevision the revision that made the key, after it last did not exist; a fencing
-///   token
+/// @param createRevision the revision that last created the key; usable as a fencing token
 /// @param modRevision the revision that wrote this version
-/// @param version how often the key was written since it was made, from 1
-/// @param lease the lease that the key lives with; 0 = none
+/// @param version the number of writes since the key was created, starting at 1
+/// @param lease the id of the lease that the key is attached to, or 0
 public record KeyValue(
         Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {
 

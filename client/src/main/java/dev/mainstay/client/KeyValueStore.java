@@ -2,27 +2,28 @@ package dev.mainstay.client;
 
 import java.util.concurrent.CompletionStage;
 
-/// The calls on keys and values, blocking and asynchronous. A [Database] gives each its full
-/// strictness; a [Session] reads its own writes from any node.
+/// Reads and writes keys, with a blocking and an asynchronous form of each call. By default a
+/// [Database] reads linearizably, and a [Session] reads its own writes from any node.
 ///
-/// Blocking calls throw a [MainstayException], and `InterruptedException` when their thread was
-/// interrupted: the call is then ended, and a write may or may not be carried out. The stages of
-/// asynchronous calls complete exceptionally with the same, on the client's event loop.
+/// A write is retried, on any node, until its deadline, and is never executed twice.
 ///
-/// Every write is sent again, at any node, until the deadline, and carried out exactly once.
+/// A blocking call throws a [MainstayException] if it fails. If its thread is interrupted, it is
+/// cancelled and throws `InterruptedException`; a write may then still be executed. The stage of an
+/// asynchronous call fails with the same `MainstayException`. Stages complete on the client's event
+/// loop, which must not be blocked.
 public interface KeyValueStore {
 
     /// Reads a range.
     CompletionStage<RangeResult> getAllAsync(KeyRange range, RangeOptions options);
 
-    /// Puts one key. [KeyNotFoundException] when options keep what does not exist,
-    /// [LeaseNotFoundException] when the lease does not exist.
+    /// Puts one key. Fails with [KeyNotFoundException] if the options keep the value or lease of a
+    /// missing key, and with [LeaseNotFoundException] if the lease does not exist.
     CompletionStage<PutResult> putAsync(Bytes key, Bytes value, PutOptions options);
 
-    /// Deletes a range; the answer holds the previous entries when `returnsPrevious`.
+    /// Deletes a range. If `returnsPrevious` is true, the result contains the deleted entries.
     CompletionStage<DeleteResult> deleteAsync(KeyRange range, boolean returnsPrevious);
 
-    /// Carries out a transaction.
+    /// Executes a transaction atomically.
     CompletionStage<TransactionResult> transactionAsync(Transaction transaction);
 
     default CompletionStage<RangeResult> getAllAsync(KeyRange range) {

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/// A lease, renewed in the background every third of its time to live until it is closed or lost.
+/// A lease: the keys attached to it are deleted when it ends. The client renews it in the
+/// background, every third of its time to live, until it is closed or lost. Renewals and callbacks
+/// survive leader changes.
 ///
-/// The client counts on its own monotonic clock, from the moment *before* the last acknowledged
-/// renewal was sent. The cluster starts counting later, so as long as [#remaining] is positive the
-/// keys still exist. Callbacks and renewals survive leader changes.
+/// The client measures the time to live on its monotonic clock, from just *before* it sent the last
+/// acknowledged renewal. The cluster starts counting later, so the keys still exist as long as
+/// [#remaining] is positive.
 public final class Lease implements AutoCloseable {
 
     private static final long RETRY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
@@ -36,7 +38,7 @@ public final class Lease implements AutoCloseable {
     private boolean isRevoked;
     private boolean isRenewing = true;
 
-    /// @param sentAt when the grant was sent
+    /// @param sentAt the [System#nanoTime] at which the grant was sent
     Lease(Calls calls, long id, Duration ttl, long sentAt) {
         this.calls = calls;
         this.id = id;
@@ -44,8 +46,9 @@ public final class Lease implements AutoCloseable {
         expiry = sentAt + ttl.toNanos();
     }
 
-    /// Keeps it alive from now on. A grant that took long leaves little time: then it is renewed
-    /// first, and `begun` hears when that has ended, at `deadline` at the latest.
+    /// Starts the background renewal, then runs `begun`. If a slow grant has used up half of the
+    /// time to live, the lease is renewed first, and `begun` runs when that ends, at `deadline` at
+    /// the latest.
     void startRenewing(long deadline, Runnable begun) {
         if (remaining().compareTo(ttl.dividedBy(2)) > 0) {
             renewIn(ttl.toNanos() / 3);
@@ -60,17 +63,18 @@ public final class Lease implements AutoCloseable {
         begun.run();
     }
 
-    /// For [PutOptions#withLease].
+    /// Returns the lease's id, for [PutOptions#withLease].
     public long id() {
         return id;
     }
 
-    /// The time to live that the cluster granted, in whole seconds.
+    /// Returns the time to live that the cluster granted, in whole seconds.
     public Duration ttl() {
         return ttl;
     }
 
-    /// How long the lease surely still lives if no renewal succeeds; zero when it may be gone.
+    /// Returns how long the lease is sure to last if no further renewal succeeds. Zero means that
+    /// it may have expired.
     public Duration remaining() {
         synchronized (lock) {
             long left = isLost ? 0 : expiry - System.nanoTime();
@@ -78,7 +82,8 @@ public final class Lease implements AutoCloseable {
         }
     }
 
-    /// Whether it ran out, was revoked, or could not be renewed in time. Final.
+    /// Returns true if the lease has expired, was revoked, or could not be renewed in time. A lost
+    /// lease stays lost.
     public boolean isLost() {
         boolean isOver;
         synchronized (lock) {
@@ -88,20 +93,22 @@ public final class Lease implements AutoCloseable {
             isOver = expiry - System.nanoTime() <= 0;
         }
         if (isOver) {
-            // Before the event loop has looked: the process may have stood still.
+            // The expiry timer has not fired yet; the process may have been paused.
             lose();
         }
         return isOver;
     }
 
-    /// Whether nothing keeps it alive any more from here. Final.
+    /// Returns true if this client will never renew the lease again, because it is lost or the
+    /// client is closed.
     boolean isOver() {
         return calls.cluster().isClosed() || isLost();
     }
 
-    /// Runs `listener` once, on a virtual thread, when the lease is lost: [#remaining] reached
-    /// zero, even if no node can be reached, or a node says that it is gone. At once when it is
-    /// lost already; never after [#close].
+    /// Runs `listener` once when the lease is lost, on its own thread (virtual from Java 21 on).
+    /// The lease is lost when [#remaining] reaches zero, even if no node is reachable, or when a
+    /// node reports it gone. The listener runs at once if the lease is already lost, and never
+    /// after [#close].
     public void onLost(Runnable listener) {
         boolean isLate;
         synchronized (lock) {
@@ -118,7 +125,7 @@ public final class Lease implements AutoCloseable {
         }
     }
 
-    /// Lets the lease run out on its own.
+    /// Stops renewing, so that the lease expires on its own.
     public void stopRenewing() {
         synchronized (lock) {
             isRenewing = false;
@@ -130,7 +137,8 @@ public final class Lease implements AutoCloseable {
         var unused = Pending.await(revokeAsync());
     }
 
-    /// @return a stage of the revision that deleted the keys, or the newest if there were none
+    /// The asynchronous form of [#revoke]. The stage yields the revision that deleted the keys, or
+    /// the newest revision if the lease had no keys.
     public CompletionStage<Long> revokeAsync() {
         synchronized (lock) {
             isRenewing = false;
@@ -141,17 +149,17 @@ public final class Lease implements AutoCloseable {
         return Leases.revoke(calls, id);
     }
 
-    /// Revokes the lease if that can be done before the deadline; otherwise it runs out on its own.
+    /// Revokes the lease. If that does not succeed before the deadline, the lease expires on its
+    /// own.
     @Override
     public void close() {
         try {
-            // Of a copy: an interrupted thread waits no longer, and the lease is revoked all the
-            // same.
+            // Waits on a copy, so that an interrupt ends the wait but does not cancel the revoke.
             var unused = Pending.await(revokeAsync().toCompletableFuture().copy());
         } catch (InterruptedException ignored) {
             Thread.currentThread().interrupt();
         } catch (MainstayException ignored) {
-            // It is gone already, or will be: nothing renews it any more.
+            // The lease is gone, or will expire because nothing renews it any more.
         }
     }
 
@@ -186,7 +194,7 @@ public final class Lease implements AutoCloseable {
                                 new Renewal(System.nanoTime(), ended));
     }
 
-    /// Hears what became of one renewal, on the event loop.
+    /// Handles the result of one renewal, on the event loop.
     private final class Renewal implements Receiver<LeaseKeepAliveResponse> {
 
         private final long sentAt;

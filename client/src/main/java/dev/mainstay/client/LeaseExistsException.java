@@ -1,6 +1,6 @@
 package dev.mainstay.client;
 
-/// A lease with this id exists already. Nothing was changed.
+/// Thrown if a lease with this id already exists. Nothing was changed.
 public final class LeaseExistsException extends MainstayException {
 
     private static final long serialVersionUID = 1;

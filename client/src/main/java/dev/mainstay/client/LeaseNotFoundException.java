@@ -2,7 +2,7 @@ package dev.mainstay.client;
 
 import org.jspecify.annotations.Nullable;
 
-/// The lease does not exist: it was never granted, was revoked, or ran out. Nothing was changed.
+/// Thrown if the lease was never granted, was revoked, or has expired. Nothing was changed.
 public final class LeaseNotFoundException extends MainstayException {
 
     private static final long serialVersionUID = 1;

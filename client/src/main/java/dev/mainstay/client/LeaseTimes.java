@@ -3,11 +3,11 @@ package dev.mainstay.client;
 import java.time.Duration;
 import java.util.List;
 
-/// How long a lease lives, in whole seconds, as its leader counts.
+/// A lease's time to live as the leader measures it, in whole seconds.
 ///
-/// @param granted what each renewal gives
-/// @param remaining until it runs out unless renewed
-/// @param keys those that go with it, when they were asked for
+/// @param granted the time to live after each renewal
+/// @param remaining the time until the lease expires unless it is renewed
+/// @param keys the keys attached to the lease, if they were requested
 public record LeaseTimes(Duration granted, Duration remaining, List<Bytes> keys) {
 
     public LeaseTimes {

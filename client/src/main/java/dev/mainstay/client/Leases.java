@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/// The calls on leases. Thread-safe.
+/// Grants, inspects and revokes leases. Thread-safe.
 public final class Leases {
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -28,8 +28,8 @@ public final class Leases {
         this.calls = calls;
     }
 
-    /// Grants a lease of at least `ttl`, rounded up to whole seconds, and renews it until it is
-    /// closed.
+    /// Grants a lease of at least `ttl`, rounded up to whole seconds. The client renews the lease
+    /// until it is closed.
     public Lease grant(Duration ttl) throws InterruptedException {
         return Pending.await(grantAsync(ttl));
     }
@@ -41,7 +41,7 @@ public final class Leases {
         return grant;
     }
 
-    /// One grant. The client chooses the id, so that a grant sent twice makes one lease.
+    /// One grant. The client chooses the lease's id, so a retried grant creates only one lease.
     private final class Grant extends Pending<LeaseGrantResponse, Lease> {
 
         private final long seconds;
@@ -75,7 +75,7 @@ public final class Leases {
             lease.startRenewing(deadline, () -> super.give(lease));
         }
 
-        /// Nobody else could end it, and it would be renewed for ever.
+        /// Revokes the lease: the caller never received it, so it would be renewed for ever.
         @Override
         void unclaimed(Lease lease) {
             var unused = lease.revokeAsync();
@@ -87,7 +87,7 @@ public final class Leases {
             if (!(failure instanceof LeaseExistsException)) {
                 completeExceptionally(failure);
             } else if (fault.maybeExecuted()) {
-                // An earlier attempt granted it, and its answer was lost.
+                // An earlier attempt granted the lease, and its response was lost.
                 give(lease(seconds));
             } else {
                 send();
@@ -95,8 +95,9 @@ public final class Leases {
         }
     }
 
-    /// How long a lease lives; empty keys unless asked for. [LeaseNotFoundException] when it does
-    /// not exist.
+    /// Returns a lease's time to live and, if `withKeys` is true, its keys.
+    ///
+    /// @throws LeaseNotFoundException if the lease does not exist
     public LeaseTimes timeToLive(long id, boolean withKeys) throws InterruptedException {
         return Pending.await(timeToLiveAsync(id, withKeys));
     }
@@ -120,7 +121,7 @@ public final class Leases {
                 });
     }
 
-    /// The ids of all leases.
+    /// Returns the ids of all leases.
     public List<Long> list() throws InterruptedException {
         return Pending.await(listAsync());
     }
@@ -137,12 +138,15 @@ public final class Leases {
                 });
     }
 
-    /// Ends a lease and deletes its keys. [LeaseNotFoundException] when it does not exist.
+    /// Ends a lease and deletes its keys.
+    ///
+    /// @throws LeaseNotFoundException if the lease does not exist
     public void revoke(long id) throws InterruptedException {
         var unused = Pending.await(revokeAsync(id));
     }
 
-    /// @return a stage of the revision that deleted the keys, or the newest if there were none
+    /// The asynchronous form of [#revoke(long)]. The stage yields the revision that deleted the
+    /// keys, or the newest revision if the lease had no keys.
     public CompletionStage<Long> revokeAsync(long id) {
         return revoke(calls, id);
     }
@@ -161,7 +165,7 @@ public final class Leases {
                     @Override
                     public void failed(CallFailure fault) {
                         var failure = Faults.of(fault);
-                        // An earlier attempt revoked it, and its answer was lost.
+                        // An earlier attempt revoked the lease, and its response was lost.
                         if (failure instanceof LeaseNotFoundException && fault.maybeExecuted()) {
                             complete(calls.cluster().revisions().newest());
                         } else {

@@ -4,13 +4,16 @@ import dev.mainstay.client.internal.Threads;
 import java.time.Duration;
 import java.util.Optional;
 
-/// A lock that is held, until it is closed or its lease is lost.
+/// A distributed lock, held until it is closed or its lease is lost. Acquire one with
+/// [Database#lock].
 ///
-/// **A lock cannot stop a holder that does not know yet that its lease is gone** (a long pause of
-/// the process is enough). Whatever the lock protects must be given [#token], and must refuse a
-/// smaller one than it has seen.
+/// **A lock cannot stop a holder that has not yet noticed the loss of its lease**, and a long pause
+/// of the process is enough for that. Pass [#token] to the resource that the lock protects, and
+/// have the resource reject any token smaller than one it has seen. In a transaction, use [#held]
+/// as a condition.
 ///
-/// The keys are those of etcd's recipe, `name/<lease in hex>`, so its clients queue up alike.
+/// The keys follow etcd's lock recipe, `name/<lease in hex>`, so etcd's clients can compete for the
+/// same lock.
 public final class Lock implements AutoCloseable {
 
     private static final long NOT_QUEUED = 0;
@@ -28,28 +31,29 @@ public final class Lock implements AutoCloseable {
         this.token = token;
     }
 
-    /// The fencing token: grows from holder to holder. It is the create revision of [#key].
+    /// Returns the fencing token, which grows with each new holder. It is the create revision of
+    /// [#key].
     public long token() {
         return token;
     }
 
-    /// Exists as long as the lock is held: a transaction can rely on it with [#held].
+    /// Returns the key that exists while the lock is held.
     public String key() {
         return key;
     }
 
-    /// The condition that makes a transaction fail once the lock is lost.
+    /// Returns a transaction condition that is true only while this lock is held.
     public Compare held() {
         return Compare.createRevision(key).equalTo(token);
     }
 
-    /// Whether the lease surely still lives.
+    /// Returns true if the lock's lease is certainly still alive.
     public boolean isHeld() {
         return lease.remaining().compareTo(Duration.ZERO) > 0;
     }
 
-    /// Gives the lock up. When that fails, it is tried again in the background until it succeeds or
-    /// the lease is over.
+    /// Releases the lock. A failed release is retried in the background until it succeeds or the
+    /// lease ends.
     @Override
     public void close() {
         try {
@@ -62,7 +66,7 @@ public final class Lock implements AutoCloseable {
         }
     }
 
-    /// Queues up, and waits at most `patience` for the turn.
+    /// Joins the lock's queue, and waits at most `patience` to reach its head.
     static Optional<Lock> acquire(Database database, String name, Lease lease, Duration patience)
             throws InterruptedException {
         long deadline = System.nanoTime() + Mainstay.nanos(patience);
@@ -82,7 +86,8 @@ public final class Lock implements AutoCloseable {
         return isMine ? Optional.of(new Lock(database, lease, key, token)) : Optional.empty();
     }
 
-    /// One place per lease: whoever shares it waits until the other has given it up.
+    /// Creates this lease's key in the queue, and returns its revision. A lease has only one key,
+    /// so a second caller with the same lease waits until the first has released it.
     private static long enqueue(Database database, String key, Lease lease, long deadline)
             throws InterruptedException {
         while (true) {
@@ -96,7 +101,8 @@ public final class Lock implements AutoCloseable {
         }
     }
 
-    /// The value says which attempt wrote the key: another holder may share the lease.
+    /// Creates the key if it is absent. Its value identifies this attempt, because another holder
+    /// may share the lease.
     private static TransactionResult takePlace(Database database, String key, Lease lease)
             throws InterruptedException {
         var id = database.newTransactionId();
@@ -120,7 +126,7 @@ public final class Lock implements AutoCloseable {
 
     private static void takeBack(Database database, String key, TransactionId id, Bytes owner)
             throws InterruptedException {
-        // First the outcome: from then on the key cannot be written any more.
+        // Settle the outcome first: after that the transaction can no longer write the key.
         if (database.outcome(id).state() != Outcome.State.ABORTED) {
             var isOurs = Compare.value(key).equalTo(owner);
             var unused = database.transaction(Transaction.when(isOurs).then(Operation.delete(key)));
@@ -131,8 +137,8 @@ public final class Lock implements AutoCloseable {
         void run() throws InterruptedException;
     }
 
-    /// Repeats `retreat` in the background until it succeeds: a key that nobody holds would live as
-    /// long as its lease is renewed, and keep everybody else out.
+    /// Retries `retreat` in the background until it succeeds. An abandoned key would otherwise
+    /// block all other waiters for as long as its lease is renewed.
     private static void insist(Lease lease, Retreat retreat) {
         Threads.start(
                 "mainstay-unlock",
@@ -164,7 +170,8 @@ public final class Lock implements AutoCloseable {
                         () -> new LeaseNotFoundException("the lease of " + key + " ran out", null));
     }
 
-    /// Each waits for the one before it only, so that an unlock wakes one and not all.
+    /// Waits until no earlier key is left. Each waiter watches only its predecessor, so an unlock
+    /// wakes one waiter.
     private static boolean awaitTurn(
             Database database, String name, String key, long token, long deadline)
             throws InterruptedException {
@@ -185,8 +192,8 @@ public final class Lock implements AutoCloseable {
         }
     }
 
-    /// False when `deadline` came first. True also when history from there is gone by now: the
-    /// caller looks again.
+    /// Waits until `key` is deleted, and returns false if `deadline` comes first. Also returns true
+    /// if the history has been compacted; the caller then reads again.
     private static boolean awaitDelete(Database database, Bytes key, long from, long deadline)
             throws InterruptedException {
         var options = WatchOptions.DEFAULT.startingAt(from).withoutPuts();

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The door: connects to a database.
+/// The entry point of the SDK: connects to a database.
 ///
 /// ```java
 /// try (var database = Mainstay.connect("localhost:7401")) {
@@ -28,12 +28,14 @@ public final class Mainstay {
 
     private Mainstay() {}
 
-    /// Connects to a database of which these nodes' gRPC addresses are known (`host:port`, also
-    /// with `http://` before it, or `https://` for TLS; one is enough). Returns at once; the first
-    /// call waits for the connection, up to its deadline.
+    /// Connects to a cluster with default settings. Returns at once; the first call waits for the
+    /// connection, up to its deadline.
     ///
-    /// It belongs to the cluster that answers first. After that cluster was made anew, or restored
-    /// elsewhere, it is refused: connect again.
+    /// The connection is bound to the cluster that responds first. If that cluster is recreated or
+    /// restored elsewhere, the new one refuses the calls, and you must connect again.
+    ///
+    /// @param endpoints the gRPC addresses of one or more nodes, as `host:port` or
+    ///   `http://host:port`, or `https://host:port` for TLS
     public static Database connect(String... endpoints) {
         return builder(endpoints).connect();
     }
@@ -54,7 +56,7 @@ public final class Mainstay {
         return address;
     }
 
-    /// A century at most: who says "for ever" must not make an overflow.
+    /// Converts to nanoseconds, capped at a century so that a huge duration cannot overflow.
     static long nanos(Duration duration) {
         return (duration.compareTo(FOR_EVER) < 0 ? duration : FOR_EVER).toNanos();
     }
@@ -66,7 +68,7 @@ public final class Mainstay {
         return duration;
     }
 
-    /// What can be set before connecting. For one thread.
+    /// Collects the connection settings. Not thread-safe.
     public static final class Builder {
 
         private final List<String> endpoints = new ArrayList<>();
@@ -90,45 +92,46 @@ public final class Mainstay {
             }
         }
 
-        /// From the start of a call to its deadline. Default 5 s.
+        /// Sets how long a call may take, including all retries. The default is 5 s.
         public Builder timeout(Duration newTimeout) {
             timeout = positive(newTimeout);
             return this;
         }
 
-        /// How long to wait for one node before another is tried. Default 2 s. Short ones find a
-        /// way around a silent node sooner, and burden slow ones more.
+        /// Sets how long to wait for one node before trying another. The default is 2 s. A shorter
+        /// time gets around an unresponsive node sooner, but adds load to slow nodes.
         public Builder attemptTimeout(Duration newTimeout) {
             attemptTimeout = positive(newTimeout);
             return this;
         }
 
-        /// Whether to connect to the addresses that the nodes themselves tell, as members come and
-        /// go. Default true; false where those cannot be reached from here, such as through a
-        /// proxy.
+        /// Sets whether to use the addresses that the nodes advertise, which follow membership
+        /// changes. The default is true. Pass false if those addresses are unreachable from the
+        /// client, for example behind a proxy.
         public Builder discovers(boolean yes) {
             discovers = yes;
             return this;
         }
 
-        /// The node that reads go to while it works, such as the nearest. Default: a random one.
+        /// Sets the node that serves reads while it is available, such as the nearest one. The
+        /// default is a random node.
         public Builder preferred(String endpoint) {
             preferred = checkedEndpoint(Objects.requireNonNull(endpoint));
             return this;
         }
 
-        /// Speaks TLS, and only with nodes whose certificates those in this PEM file vouch for.
-        /// Default: plain text, or for `https://` endpoints whom Java trusts.
+        /// Enables TLS, and trusts only the certificate authorities in this PEM file. By default
+        /// the client uses plain text, or Java's trust store for `https://` endpoints.
         public Builder authority(Path pem) {
             authority = Objects.requireNonNull(pem);
             isEncrypted = true;
             return this;
         }
 
-        /// Speaks TLS and shows a certificate.
+        /// Enables TLS and presents a client certificate.
         ///
-        /// @param pem the certificate, followed by those that vouch for it
-        /// @param privateKey in PKCS #8's PEM form, without a password
+        /// @param pem the certificate, followed by its chain
+        /// @param privateKey the unencrypted key, in PKCS #8 PEM format
         public Builder certificate(Path pem, Path privateKey) {
             certificate = Objects.requireNonNull(pem);
             key = Objects.requireNonNull(privateKey);
@@ -136,8 +139,9 @@ public final class Mainstay {
             return this;
         }
 
-        /// Signs on with a password, once the cluster asks for users. Use TLS with it beyond this
-        /// machine. A wrong password shows in the first call, as a [RefusedException].
+        /// Logs in with a password if the cluster has authentication enabled. Use TLS unless the
+        /// cluster is on the same machine. A wrong password fails the first call with a
+        /// [RefusedException].
         public Builder user(String name, String password) {
             user =
                     new Authentication(
@@ -145,7 +149,9 @@ public final class Mainstay {
             return this;
         }
 
-        /// @throws IllegalArgumentException a PEM file cannot be used
+        /// Returns the database at once, and connects in the background.
+        ///
+        /// @throws IllegalArgumentException if a PEM file cannot be used
         public Database connect() {
             return connect(new NettyTransport(credentials(), user));
         }

@@ -2,9 +2,11 @@ package dev.mainstay.client;
 
 import org.jspecify.annotations.Nullable;
 
-/// A call did not do what was asked. Unchecked, because most callers can only pass it on.
+/// The base class of the exceptions for failed calls. It is unchecked, because most callers can
+/// only pass it on.
 ///
-/// The subclasses say why; these two questions are enough for a generic handler.
+/// The subclass gives the reason. A generic handler needs only [#isRetryable] and
+/// [#isMaybeCommitted].
 public class MainstayException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
@@ -17,13 +19,14 @@ public class MainstayException extends RuntimeException {
         super(message, cause);
     }
 
-    /// Whether the same call may succeed later. The client itself tried until the deadline.
+    /// Returns true if the same call may succeed later. The client's own retries end at the call's
+    /// deadline.
     public boolean isRetryable() {
         return false;
     }
 
-    /// Whether the call may have been carried out all the same. When true, calling again may do it
-    /// twice, unless under the same [TransactionId].
+    /// Returns true if the call may have been executed despite the failure. Repeating it could then
+    /// execute it twice, unless it has the same [TransactionId].
     public boolean isMaybeCommitted() {
         return false;
     }

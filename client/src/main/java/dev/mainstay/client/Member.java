@@ -3,16 +3,16 @@ package dev.mainstay.client;
 import java.util.List;
 import java.util.Locale;
 
-/// One member of the database's group, as the asked node knows it.
+/// A member of the cluster, as the responding node knows it.
 ///
-/// @param name its name, which `remove` and `transferLeadership` take
-/// @param id etcd's number for it
-/// @param term Raft term it is in
-/// @param applied log index that it has applied
-/// @param lag log entries behind the leader's committed index
-/// @param sqlAddress `host:port`, like the others
-/// @param isPending announced, and not joined yet
-/// @param version of its software
+/// @param name the name that [Admin#removeMember] and [Admin#transferLeadership(String)] take
+/// @param id the member id in etcd's API
+/// @param term the member's Raft term
+/// @param applied the log index that the member has applied
+/// @param lag the number of log entries by which the member trails the leader's commit index
+/// @param sqlAddress `host:port`, like the other addresses
+/// @param isPending true if the member has been announced but has not joined yet
+/// @param version the member's software version
 public record Member(
         String name,
         long id,
@@ -30,12 +30,12 @@ public record Member(
     public enum Role {
         LEADER,
         FOLLOWER,
-        /// Follows, and has no vote.
+        /// A member that receives the log but does not vote.
         REPLICA,
         CANDIDATE,
-        /// It did not answer.
+        /// The member did not respond.
         DOWN,
-        /// One that this client does not know, such as a member that is joining.
+        /// A role that this client does not know, such as that of a joining member.
         OTHER
     }
 

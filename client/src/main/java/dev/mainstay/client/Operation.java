@@ -65,13 +65,14 @@ public final class Operation {
         return get(range, RangeOptions.DEFAULT);
     }
 
-    /// The options' read mode means nothing here: a transaction sees the state it runs on.
+    /// Reads a range. The options' read mode is ignored, because a transaction reads the state that
+    /// it runs on.
     public static Operation get(KeyRange range, RangeOptions options) {
         return new Operation(
                 RequestOp.newBuilder().setRequestRange(options.request(range)).build());
     }
 
-    /// A transaction inside: its comparisons too see the state before the whole.
+    /// Nests a transaction. Its conditions also see the state before the outermost transaction.
     public static Operation transaction(Transaction inner) {
         return new Operation(RequestOp.newBuilder().setRequestTxn(inner.wire()).build());
     }

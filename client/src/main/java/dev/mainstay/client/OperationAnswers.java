@@ -3,7 +3,7 @@ package dev.mainstay.client;
 import dev.mainstay.client.proto.ResponseOp;
 import java.util.List;
 
-/// From the wire's form of operation results to the user's.
+/// Converts the protobuf responses of a transaction's operations to [OperationResult]s.
 final class OperationAnswers {
 
     private OperationAnswers() {}

@@ -3,14 +3,18 @@ package dev.mainstay.client;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What one [Operation] of a transaction gave. Further kinds come only with a major release.
+/// The result of one [Operation] of a transaction. New kinds are added only in a major release.
 public sealed interface OperationResult {
 
-    /// @param previous what the key held before, when it existed and was asked for
+    /// The result of a put.
+    ///
+    /// @param previous the overwritten entry, if there was one and it was requested
     record Put(@Nullable KeyValue previous) implements OperationResult {}
 
-    /// @param deleted number of keys
-    /// @param previous what they held before, when it was asked for
+    /// The result of a delete.
+    ///
+    /// @param deleted the number of deleted keys
+    /// @param previous the deleted entries, if they were requested
     record Delete(long deleted, List<KeyValue> previous) implements OperationResult {
 
         public Delete {

@@ -1,15 +1,16 @@
 package dev.mainstay.client;
 
-/// What became of a transaction.
+/// The final outcome of a transaction, from [Database#outcome(TransactionId)].
 ///
-/// @param revision that it made, or saw if it changed nothing; 0 unless committed
+/// @param revision the revision that the transaction created, or that it read if it changed
+///   nothing; 0 unless it was committed
 public record Outcome(State state, long revision) {
 
     public enum State {
         COMMITTED,
-        /// Not carried out, and never will be.
+        /// The transaction was not executed, and never will be.
         ABORTED,
-        /// Too long ago: nobody knows any more.
+        /// The transaction is too old, and the cluster no longer remembers its outcome.
         EXPIRED
     }
 }

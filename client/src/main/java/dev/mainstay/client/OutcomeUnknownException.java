@@ -1,10 +1,11 @@
 package dev.mainstay.client;
 
-/// A transaction was sent, and the deadline came before the answer. It may be carried out, once,
-/// now or a little later, or never.
+/// Thrown if a transaction was sent but its outcome is unknown, usually because the deadline passed
+/// before a response arrived. The transaction may have been executed, may be executed shortly, or
+/// may never be. It runs at most once.
 ///
-/// [Database#outcome(TransactionId)] settles it. Sending the same transaction again with
-/// [Transaction#withId] is safe too.
+/// Call [Database#outcome(TransactionId)] with [#id] to settle it. It is also safe to send the same
+/// transaction again with [Transaction#withId].
 public final class OutcomeUnknownException extends MainstayException {
 
     private static final long serialVersionUID = 1;

@@ -9,10 +9,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// The result of a call under way. Completed on the event loop; cancelling it ends the call.
+/// The future of a call in progress. The event loop completes it, and cancelling it ends the call.
 ///
-/// @param <A> the wire's answer
-/// @param <R> what the user gets
+/// @param <A> the protobuf response
+/// @param <R> the result that the application gets
 abstract class Pending<A, R> extends CompletableFuture<R> implements Receiver<A> {
 
     // Set by the thread that starts the call, read by the one that cancels.
@@ -24,7 +24,7 @@ abstract class Pending<A, R> extends CompletableFuture<R> implements Receiver<A>
         return Faults.of(fault);
     }
 
-    /// Hears of a result that nobody gets any more: the caller gave up before it came.
+    /// Disposes of a result that arrived after the caller had given up.
     void unclaimed(R result) {}
 
     void give(R result) {
@@ -64,7 +64,7 @@ abstract class Pending<A, R> extends CompletableFuture<R> implements Receiver<A>
         return cancelled;
     }
 
-    /// Waits for a stage of ours. Interruption cancels the call.
+    /// Waits for one of the SDK's stages. An interrupt cancels the call.
     static <T> T await(CompletionStage<T> stage) throws InterruptedException {
         var future = stage.toCompletableFuture();
         try {
@@ -74,7 +74,7 @@ abstract class Pending<A, R> extends CompletableFuture<R> implements Receiver<A>
             throw e;
         } catch (ExecutionException e) {
             if (e.getCause() instanceof MainstayException ours) {
-                // The event loop's stack says nothing; the caller's does.
+                // Replaces the event loop's stack trace with the caller's, which is more useful.
                 var unused = ours.fillInStackTrace();
                 throw ours;
             }

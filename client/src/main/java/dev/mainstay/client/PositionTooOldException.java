@@ -2,8 +2,8 @@ package dev.mainstay.client;
 
 import java.sql.SQLException;
 
-/// What was committed after a position is no longer kept. Begin with the rows that the tables have
-/// now, by [SqlChanges#fromRows].
+/// Thrown if the changes after a position are no longer kept. Start again from the tables' current
+/// rows, with [SqlChanges#fromRows].
 public final class PositionTooOldException extends SQLException {
 
     private static final long serialVersionUID = 1;

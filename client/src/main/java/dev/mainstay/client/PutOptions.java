@@ -1,11 +1,11 @@
 package dev.mainstay.client;
 
-/// How a key is put. Immutable; each method gives a changed copy of it.
+/// The options of a put. Immutable: start from [#DEFAULT], and each method returns a modified copy.
 ///
-/// @param lease the key goes when this lease ends; 0 = none
-/// @param returnsPrevious whether the answer holds what the key held before
-/// @param keepsValue leaves the value as it is; the key must exist
-/// @param keepsLease leaves the lease as it is; the key must exist
+/// @param lease the lease to attach the key to, or 0. The key is deleted when the lease ends
+/// @param returnsPrevious whether the result contains the overwritten entry
+/// @param keepsValue whether to leave the value unchanged; the key must exist
+/// @param keepsLease whether to leave the lease unchanged; the key must exist
 public record PutOptions(
         long lease, boolean returnsPrevious, boolean keepsValue, boolean keepsLease) {
 

@@ -2,15 +2,15 @@ package dev.mainstay.client;
 
 import org.jspecify.annotations.Nullable;
 
-/// A key was put.
+/// The result of a put.
 ///
-/// @param revision the revision that it made
-/// @param previous what the key held before; null when it did not exist, or nobody asked, or see
-///   [#detailsLost]
-/// @param detailsLost the answer is that of an earlier attempt, and history no longer holds
+/// @param revision the revision of the put
+/// @param previous the overwritten entry; null if the key was new, if the entry was not requested,
+///   or if `detailsLost`
+/// @param detailsLost true if an earlier attempt did the put and the history no longer holds
 ///   `previous`
 /// @param id the transaction's id
-/// @param node address of the node that answered
+/// @param node the address of the node that responded
 public record PutResult(
         long revision,
         @Nullable KeyValue previous,

@@ -3,11 +3,12 @@ package dev.mainstay.client;
 import dev.mainstay.client.proto.RangeRequest;
 import org.jspecify.annotations.Nullable;
 
-/// How a range is read. Immutable; each method gives a changed copy of it.
+/// The options of a read. Immutable: start from [#DEFAULT], and each method returns a modified
+/// copy.
 public final class RangeOptions {
 
-    /// All of the range, with values, by key, newest, in the store's own mode: strict, but for a
-    /// [Session].
+    /// Reads the whole range with its values, sorted by key, at the newest revision. The mode is
+    /// strict on a [Database], and session on a [Session].
     public static final RangeOptions DEFAULT =
             new RangeOptions(RangeRequest.getDefaultInstance(), null);
 
@@ -26,7 +27,7 @@ public final class RangeOptions {
         }
     }
 
-    /// Without its keys.
+    /// The request without its key range.
     private final RangeRequest wire;
 
     private final @Nullable ReadMode mode;
@@ -51,12 +52,12 @@ public final class RangeOptions {
         return new RangeOptions(wire, newMode);
     }
 
-    /// At most so many entries; 0 = all.
+    /// Returns at most this many entries. 0 means no limit.
     public RangeOptions limit(long entries) {
         return with(wire.toBuilder().setLimit(notNegative(entries)));
     }
 
-    /// The state as of an earlier revision; 0 = the newest.
+    /// Reads the state at an earlier revision. 0 means the newest.
     public RangeOptions atRevision(long revision) {
         return with(wire.toBuilder().setRevision(notNegative(revision)));
     }
@@ -75,17 +76,18 @@ public final class RangeOptions {
                         .setSortTarget(by.wire));
     }
 
-    /// Leaves the values out of the answer.
+    /// Omits the values from the result.
     public RangeOptions keysOnly() {
         return with(wire.toBuilder().setKeysOnly(true));
     }
 
-    /// Leaves all but the count out of the answer.
+    /// Returns only the count, without entries.
     public RangeOptions countOnly() {
         return with(wire.toBuilder().setCountOnly(true));
     }
 
-    /// Only entries written at `min` to `max`, both included; 0 = no bound.
+    /// Returns only entries last modified at a revision from `min` to `max`, inclusive. 0 means no
+    /// bound.
     public RangeOptions modRevisions(long min, long max) {
         return with(
                 wire.toBuilder()
@@ -93,7 +95,7 @@ public final class RangeOptions {
                         .setMaxModRevision(notNegative(max)));
     }
 
-    /// Only entries made at `min` to `max`, both included; 0 = no bound.
+    /// Returns only entries created at a revision from `min` to `max`, inclusive. 0 means no bound.
     public RangeOptions createRevisions(long min, long max) {
         return with(
                 wire.toBuilder()

@@ -6,16 +6,15 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// What a read found.
+/// The result of a read.
 ///
-/// @param entries what was asked for, in order
-/// @param count entries in the whole range, whatever limit and filters say
-/// @param more whether the limit cut entries off
-/// @param revision the newest revision of the state that was read: a token for
+/// @param entries the matching entries, in order
+/// @param count the number of entries in the whole range, regardless of limit and filters
+/// @param more true if the limit cut entries off
+/// @param revision the newest revision of the state that was read, usable as a token for
 ///   [ReadMode#session(long)]; 0 for a read inside a transaction
-/// @param staleness at most this much time has passed since that state was the newest; null = not
-///   known
-/// @param node address of the node that answered
+/// @param staleness an upper bound on how out of date that state is; null if unknown
+/// @param node the address of the node that responded
 public record RangeResult(
         List<KeyValue> entries,
         long count,
@@ -38,12 +37,12 @@ public record RangeResult(
                 node);
     }
 
-    /// The first entry: the one, for a read of a single key.
+    /// Returns the first entry, if any. After a read of a single key, this is that key's entry.
     public Optional<KeyValue> entry() {
         return entries.isEmpty() ? Optional.empty() : Optional.of(entries.get(0));
     }
 
-    /// The first entry's value.
+    /// Returns the first entry's value, if any.
     public Optional<Bytes> value() {
         return entry().map(KeyValue::value);
     }

@@ -3,7 +3,7 @@ package dev.mainstay.client;
 import dev.mainstay.client.proto.ReadRequest;
 import java.time.Duration;
 
-/// How new the state must be that a read sees.
+/// The consistency of a read: how fresh its result must be.
 public final class ReadMode {
 
     private static final ReadMode STRICT =
@@ -21,14 +21,15 @@ public final class ReadMode {
         this.stalenessMillis = stalenessMillis;
     }
 
-    /// Linearizable, on every node: sees all that was acknowledged, to anyone, before the call.
-    /// Needs a leader.
+    /// A linearizable read, on any node. It sees every write that was acknowledged to any client
+    /// before the call. It needs a leader.
     public static ReadMode strict() {
         return STRICT;
     }
 
-    /// Not before `token`, a revision that an earlier answer carried: reads your writes and never
-    /// goes back. Waits until the node has come that far.
+    /// A read that sees at least revision `token`, taken from an earlier result. It lets you read
+    /// your own writes and never go back in time. The node waits until it has applied that
+    /// revision.
     public static ReadMode session(long token) {
         if (token < 0) {
             throw new IllegalArgumentException("no such token: " + token);
@@ -36,8 +37,8 @@ public final class ReadMode {
         return new ReadMode(dev.mainstay.client.proto.ReadMode.SESSION, token, 0);
     }
 
-    /// Not older than `staleness` (at least 1 ms), proven without comparing clocks. Waits until the
-    /// node can prove it.
+    /// A read that is out of date by at most `staleness`, which must be at least 1 ms. The node
+    /// waits until it can prove the bound, and does not rely on synchronized clocks.
     public static ReadMode bounded(Duration staleness) {
         long millis = staleness.toMillis();
         if (millis < 1) {
@@ -46,7 +47,8 @@ public final class ReadMode {
         return new ReadMode(dev.mainstay.client.proto.ReadMode.BOUNDED, 0, millis);
     }
 
-    /// What the node has applied, however old. Never waits; works without a leader.
+    /// A read of whatever the node has applied, however old. It never waits, and works without a
+    /// leader.
     public static ReadMode local() {
         return LOCAL;
     }

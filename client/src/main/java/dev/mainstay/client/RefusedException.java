@@ -1,7 +1,7 @@
 package dev.mainstay.client;
 
-/// The state of the cluster does not allow what was asked, such as a membership change that is
-/// under way, or access was denied. Nothing was changed.
+/// Thrown if access is denied, or if the cluster's state does not allow the request, for example
+/// during another membership change. Nothing was changed.
 public final class RefusedException extends MainstayException {
 
     private static final long serialVersionUID = 1;

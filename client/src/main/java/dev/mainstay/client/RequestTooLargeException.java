@@ -2,7 +2,8 @@ package dev.mainstay.client;
 
 import org.jspecify.annotations.Nullable;
 
-/// The request is larger than a node accepts (1.5 MiB of keys and values). Nothing was changed.
+/// Thrown if the request exceeds the nodes' `kv.request_bytes`, by default 1.5 MiB of keys and
+/// values. Nothing was changed.
 public final class RequestTooLargeException extends MainstayException {
 
     private static final long serialVersionUID = 1;

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What a transaction did to one row, or to a whole table.
+/// A change that a transaction made to one row, or to a whole table.
 ///
-/// @param keyColumns those of the primary key; empty if the table has none
-/// @param row as the transaction left it; null after a DELETE, for what is done to a table, and
-///   where a DROP or TRUNCATE that follows has taken the row away for good
-/// @param previous as it was before an UPDATE or DELETE
+/// @param keyColumns the columns of the primary key; empty if the table has none
+/// @param row the row as the transaction left it. It is null for DELETE, TRUNCATE and DROP, and if
+///   a later DROP or TRUNCATE has removed the row for good
+/// @param previous the row before an UPDATE or DELETE
 public record RowChange(
         Operation operation,
         String schema,
@@ -22,10 +22,11 @@ public record RowChange(
         INSERT,
         UPDATE,
         DELETE,
-        /// All rows are gone. Those that follow are all that the table has: TRUNCATE, or the
-        /// beginning of a table that was written anew, as ALTER TABLE does for another type.
+        /// All rows were removed, and the changes that follow are the table's whole content.
+        /// Besides TRUNCATE, a rewrite of the table starts this way, for example when ALTER TABLE
+        /// changes a column's type.
         TRUNCATE,
-        /// The table is gone.
+        /// The table was dropped.
         DROP
     }
 
@@ -33,9 +34,10 @@ public record RowChange(
         keyColumns = List.copyOf(keyColumns);
     }
 
-    /// The values of the primary key. A row whose key changes is deleted and inserted.
+    /// Returns the values of the primary key. A change of the key appears as a delete and an
+    /// insert.
     ///
-    /// @throws IllegalStateException if there is no row
+    /// @throws IllegalStateException if this change has no row
     public SqlRow key() {
         if (row == null && previous == null) {
             throw new IllegalStateException(operation + " of " + table + " without a row");

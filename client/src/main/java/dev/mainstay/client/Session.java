@@ -3,10 +3,12 @@ package dev.mainstay.client;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A store that reads its own writes and never goes back, on whatever node: its reads wait for the
-/// newest revision that it has seen. Thread-safe, cheap, needs no closing.
+/// A store that reads its own writes and never goes back in time, on any node: each read waits for
+/// the newest revision that the session has seen. A session is thread-safe and cheap, and need not
+/// be closed.
 ///
-/// Its token can be handed on, say in a cookie, so that the next service sees what this one did.
+/// To let another service see this session's writes, send it [#token], for example in a cookie, and
+/// call [#advanceTo] there.
 public final class Session implements KeyValueStore {
 
     private final AtomicLong token = new AtomicLong();
@@ -18,12 +20,12 @@ public final class Session implements KeyValueStore {
                         new Calls(calls.cluster(), calls.timeout(), calls.pin(), this::advanceTo));
     }
 
-    /// The newest revision seen; 0 = none yet.
+    /// Returns the newest revision that this session has seen, or 0 if it has seen none.
     public long token() {
         return token.get();
     }
 
-    /// Makes later reads see at least the state at `revision`. Never goes back.
+    /// Makes later reads see at least `revision`. A revision below the current token has no effect.
     public void advanceTo(long revision) {
         if (revision > token.get()) {
             token.accumulateAndGet(revision, Math::max);

@@ -4,7 +4,7 @@ import java.sql.SQLException;
 import java.util.List;
 import javax.sql.DataSource;
 
-/// The committed changes of SQL tables, to be followed from a position on. Immutable, thread-safe.
+/// Opens a [SqlFeed] of the committed changes to SQL tables. Immutable and thread-safe.
 ///
 /// ```java
 /// try (var feed = SqlChanges.over(url).tables("stock").after(saved)) {
@@ -16,9 +16,9 @@ import javax.sql.DataSource;
 /// }
 /// ```
 ///
-/// Any node serves it, and any other goes on after the same position. So give the addresses of all,
-/// and `targetServerType=preferSecondary` to leave the leader alone. The user needs SELECT on the
-/// tables.
+/// Any node can serve a feed, and a position is valid on all of them. Put the addresses of all nodes
+/// into the URL, with `targetServerType=preferSecondary` to keep the load off the leader. The user
+/// needs the SELECT privilege on the tables.
 public final class SqlChanges {
 
     private final DataSource source;
@@ -29,18 +29,18 @@ public final class SqlChanges {
         this.tables = tables;
     }
 
-    /// With PostgreSQL's driver and its address of a database, such as
+    /// Connects through PostgreSQL's JDBC driver to a URL such as
     /// `jdbc:postgresql://db1:7400,db2:7400/postgres?user=app&targetServerType=preferSecondary`.
     public static SqlChanges over(String url) {
         return over(new UrlSource(url));
     }
 
-    /// Those of all tables that the data source's user may read.
+    /// Follows all tables that the data source's user may read.
     public static SqlChanges over(DataSource source) {
         return new SqlChanges(source, List.of());
     }
 
-    /// Only those of these tables, named as in SQL: `stock`, `shop.orders`, `"Mixed Case"`.
+    /// Follows only these tables, named as in SQL: `stock`, `shop.orders`, `"Mixed Case"`.
     public SqlChanges tables(String... names) {
         if (names.length == 0) {
             throw new IllegalArgumentException("which tables?");
@@ -48,22 +48,22 @@ public final class SqlChanges {
         return new SqlChanges(source, List.of(names));
     }
 
-    /// Goes on after a position that [SqlCommit#position] or [SqlFeed#position] gave; the empty one
+    /// Resumes after a position from [SqlCommit#position] or [SqlFeed#position]. The empty position
     /// means [#fromRows].
     public SqlFeed after(String position) {
         return new SqlFeed(source, tables, position);
     }
 
-    /// Begins with the rows that the tables have: for each table a TRUNCATE, then its rows as
-    /// INSERTs. What was committed since follows, without a gap.
+    /// Starts with the tables' current content: for each table a TRUNCATE, then its rows as
+    /// INSERTs. Later commits follow without a gap.
     ///
-    /// The rows come in several portions. All but the last have the empty position, since whoever
-    /// stops there has to begin anew.
+    /// The rows arrive in batches. All batches but the last have the empty position, because a
+    /// reader that stops among them must start again.
     public SqlFeed fromRows() {
         return after("");
     }
 
-    /// Begins with what is committed after this call.
+    /// Starts with the transactions that commit after this call.
     public SqlFeed fromNow() throws SQLException, InterruptedException {
         return after(SqlFeed.now(source));
     }

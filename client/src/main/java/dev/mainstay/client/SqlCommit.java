@@ -4,11 +4,11 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All that one transaction changed in the tables that are followed.
+/// The changes that one transaction made to the followed tables.
 ///
-/// @param position go on after it with [SqlChanges#after]
-/// @param committedAt null for rows that were there before
-/// @param changes each row once, as the transaction left it
+/// @param position pass it to [SqlChanges#after] to resume after this transaction
+/// @param committedAt the commit time; null for the initial rows of [SqlChanges#fromRows]
+/// @param changes each changed row once, as the transaction left it
 public record SqlCommit(String position, @Nullable Instant committedAt, List<RowChange> changes) {
 
     public SqlCommit {

@@ -4,13 +4,13 @@ import java.sql.SQLException;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Which errors of SQL pass by themselves, and how long to wait until then.
+/// Decides which SQL errors are transient, and backs off before a retry.
 final class SqlFailures {
 
     private static final long PAUSE_MILLIS_MIN = 10;
     private static final int PAUSE_DOUBLINGS_MAX = 6;
 
-    /// Conflicts, and nodes that stop, begin, or lead no more.
+    /// Conflicts, deadlocks, and nodes that are stopping, starting or no longer the leader.
     private static final Set<String> PASSING =
             Set.of("40001", "40P01", "57P01", "57P02", "57P03", "25006");
 
@@ -21,14 +21,14 @@ final class SqlFailures {
         return state == null ? "" : state;
     }
 
-    /// Whether the same may go well later, or on another connection.
+    /// Returns true if a retry may succeed, later or on another connection.
     static boolean isPassing(SQLException e) {
         return PASSING.contains(state(e)) || state(e).startsWith("08");
     }
 
-    /// False when there is no time left.
+    /// Sleeps before a retry. Returns false without sleeping if the pause would pass the deadline.
     ///
-    /// @param number how many pauses there were before
+    /// @param number the number of earlier pauses
     static boolean pause(int number, long deadline) throws InterruptedException {
         long most = PAUSE_MILLIS_MIN << Math.min(number, PAUSE_DOUBLINGS_MAX);
         long millis = ThreadLocalRandom.current().nextLong(most / 2, most + 1);

@@ -9,17 +9,19 @@ import java.util.concurrent.locks.ReentrantLock;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/// The changes of tables as they were committed: each transaction once, whole, in order, whatever
-/// node is asked. If that one is lost, the next goes on after the last transaction that was given.
+/// A stream of committed table changes, opened by [SqlChanges]. It delivers each transaction once,
+/// whole and in commit order. If its node fails, the feed resumes on another node after the last
+/// delivered transaction.
 ///
-/// For one thread at a time; [#close] from any. Nothing is read ahead but the driver's next rows,
-/// so a slow reader costs nobody memory. Holds a connection until it is closed.
+/// Use a feed from one thread at a time; any thread may [#close] it. It holds a connection until it
+/// is closed. Only the driver's next rows are read ahead, so a slow reader does not accumulate
+/// memory in the client or on the nodes.
 public final class SqlFeed implements AutoCloseable {
 
-    /// How long nodes may be gone until the last error is thrown.
+    /// How long to retry while no node responds, before the last error is thrown.
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /// How long a node waits for something new. So long may it take until an interrupt is noticed.
+    /// How long one query waits for new changes. An interrupt can take this long to be noticed.
     private static final Duration WAIT = Duration.ofSeconds(1);
 
     private final DataSource source;
@@ -40,7 +42,7 @@ public final class SqlFeed implements AutoCloseable {
         this.position = position;
     }
 
-    /// Where everything ends that was committed until now.
+    /// Returns the position after the newest commit.
     static String now(DataSource source) throws SQLException, InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         for (int number = 0; true; number++) {
@@ -69,16 +71,18 @@ public final class SqlFeed implements AutoCloseable {
         }
     }
 
-    /// Everything up to here was given. Moves also when other tables change.
+    /// Returns the position up to which all changes have been delivered. It also advances when
+    /// other tables change.
     public String position() {
         return position;
     }
 
-    /// The next transaction that changes the tables; waits for it.
+    /// Waits for the next transaction that changes the followed tables. After an exception, another
+    /// call tries again.
     ///
-    /// @throws PositionTooOldException if history does not go back so far
-    /// @throws SQLException when no node has answered for 30 seconds, or there is a reason that
-    ///   does not pass, such as a missing right. The next call tries again
+    /// @throws PositionTooOldException if the changes after the position are no longer kept
+    /// @throws SQLException if no node has responded for 30 seconds, or on a permanent error such
+    ///   as a missing privilege
     public SqlCommit next() throws SQLException, InterruptedException {
         while (true) {
             var commit = next(WAIT);
@@ -88,7 +92,7 @@ public final class SqlFeed implements AutoCloseable {
         }
     }
 
-    /// As [#next], but waits no longer than about `patience` for something new.
+    /// Like [#next()], but returns empty if nothing arrives within about `patience`.
     public Optional<SqlCommit> next(Duration patience) throws SQLException, InterruptedException {
         long deadline = System.nanoTime() + patience.toNanos();
         long giveUp = System.nanoTime() + PATIENCE.toNanos();
@@ -96,8 +100,8 @@ public final class SqlFeed implements AutoCloseable {
         try {
             for (int failures = 0; true; ) {
                 try {
-                    // The end of an answer that was begun earlier does not say that there is no
-                    // more.
+                    // The end of a query that began before this call does not prove that there is
+                    // nothing newer.
                     boolean isFresh = query == null || !query.isBegun();
                     var commit = read(deadline - System.nanoTime());
                     if (commit != null || (isFresh && deadline - System.nanoTime() <= 0)) {
@@ -126,7 +130,7 @@ public final class SqlFeed implements AutoCloseable {
         }
     }
 
-    /// The next transaction, or null if there is none for a while.
+    /// Returns the next transaction, or null if the query ends without one.
     private @Nullable SqlCommit read(long nanos) throws SQLException {
         if (isClosed) {
             throw new IllegalStateException("the feed is closed");
@@ -153,7 +157,7 @@ public final class SqlFeed implements AutoCloseable {
         }
     }
 
-    /// Ends the feed; who waits in [#next] is woken within a second.
+    /// Closes the feed. A thread that waits in [#next] wakes within a second.
     @Override
     public void close() {
         isClosed = true;

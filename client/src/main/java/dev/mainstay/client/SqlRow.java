@@ -7,26 +7,26 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A row of a table, with its values by the names of their columns. Immutable.
+/// An immutable table row, whose values are accessed by column name.
 ///
-/// Values are what PostgreSQL's driver gives: `Boolean`, `Integer` (also for smallint), `Long`,
-/// `Float`, `Double`, `BigDecimal`, `String`, `byte[]`, `UUID`; moments are `LocalDate`,
-/// `LocalTime`, `LocalDateTime` and, in UTC, `OffsetDateTime`. All other types are `String`s, as
-/// SQL shows them.
+/// Values have the classes that PostgreSQL's driver uses: `Boolean`, `Integer` (also for smallint),
+/// `Long`, `Float`, `Double`, `BigDecimal`, `String`, `byte[]` and `UUID`. Dates and times are
+/// `LocalDate`, `LocalTime`, `LocalDateTime`, and `OffsetDateTime` in UTC. All other types are
+/// `String`s in SQL's text format.
 public final class SqlRow {
 
     private final List<String> columns;
     private final List<String> types;
     private final @Nullable String[] values;
 
-    /// @param types their names, as `timestamp with time zone`
+    /// @param types the types' names, such as `timestamp with time zone`
     SqlRow(List<String> columns, List<String> types, @Nullable String[] values) {
         this.columns = columns;
         this.types = types;
         this.values = values;
     }
 
-    /// The same row with fewer columns.
+    /// Returns a row with only the given columns.
     SqlRow only(List<String> wanted) {
         var itsTypes = new ArrayList<String>();
         @Nullable String[] itsValues = new @Nullable String[wanted.size()];
@@ -41,7 +41,7 @@ public final class SqlRow {
         return columns;
     }
 
-    /// A value, or null for NULL.
+    /// Returns a column's value, or null for NULL.
     ///
     /// @throws IllegalArgumentException if there is no such column
     public @Nullable Object get(String column) {
@@ -50,14 +50,14 @@ public final class SqlRow {
         return text == null ? null : SqlValues.read(types.get(place), text);
     }
 
-    /// A value of the type that the column's values have, or null for NULL.
+    /// Returns a column's value cast to `type`, or null for NULL.
     ///
-    /// @throws ClassCastException if they have another one
+    /// @throws ClassCastException if the value has another class
     public <T> @Nullable T get(String column, Class<T> type) {
         return type.cast(get(column));
     }
 
-    /// A value as SQL shows it, or null for NULL.
+    /// Returns a column's value in SQL's text format, or null for NULL.
     public @Nullable String text(String column) {
         return values[place(column)];
     }
@@ -70,7 +70,7 @@ public final class SqlRow {
         return place;
     }
 
-    /// All values by column, in the order of the columns.
+    /// Returns all values by column name, in column order.
     public Map<String, @Nullable Object> toMap() {
         var map = new LinkedHashMap<String, @Nullable Object>();
         columns.forEach(column -> map.put(column, get(column)));

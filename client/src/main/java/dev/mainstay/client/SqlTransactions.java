@@ -7,11 +7,12 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/// Runs SQL transactions until they are decided, each of them once. Thread-safe.
+/// Runs SQL transactions with retries, and commits each at most once. Thread-safe.
 ///
-/// SQL itself is spoken by PostgreSQL's JDBC driver, whose data source should have the addresses of
-/// all nodes and `targetServerType=primary`. What a transaction does is done again after a conflict
-/// (40001) or a lost connection. A commit whose answer was lost (08007) is asked for, not repeated.
+/// It uses PostgreSQL's JDBC driver. Give the data source the addresses of all nodes and
+/// `targetServerType=primary`. The body runs again after a serialization failure (40001) or a lost
+/// connection. If the response to a commit is lost (08007), the cluster is asked for the outcome,
+/// and the body runs again only if it was not committed.
 public final class SqlTransactions {
 
     private static final Duration USUAL_PATIENCE = Duration.ofSeconds(30);
@@ -25,9 +26,10 @@ public final class SqlTransactions {
         this.patience = patience;
     }
 
-    /// With PostgreSQL's driver and its address of a database, such as
+    /// Connects through PostgreSQL's JDBC driver to a URL such as
     /// `jdbc:postgresql://db1:7400,db2:7400/postgres?user=app&targetServerType=primary`. Each
-    /// transaction opens a connection: whoever runs many gives the data source of a pool.
+    /// transaction opens a new connection, so for many transactions pass a pool to
+    /// [#over(DataSource)] instead.
     public static SqlTransactions over(String url) {
         return over(new UrlSource(url));
     }
@@ -36,23 +38,23 @@ public final class SqlTransactions {
         return new SqlTransactions(source, USUAL_PATIENCE);
     }
 
-    /// The same, with another time after which nothing is begun again; usually 30 seconds.
+    /// Returns a copy that stops retrying after the given time. The default is 30 seconds.
     public SqlTransactions withPatience(Duration other) {
         return new SqlTransactions(source, Mainstay.positive(other));
     }
 
-    /// What a transaction does. It may run several times, so it must change nothing outside of the
-    /// database, and leave commit and rollback alone. Another isolation level is its first
-    /// statement: `SET TRANSACTION ISOLATION LEVEL SERIALIZABLE`.
+    /// The work of one transaction. It may run several times, so it must have no effects outside
+    /// the database. It must not commit or roll back. To change the isolation level, begin with a
+    /// statement such as `SET TRANSACTION ISOLATION LEVEL SERIALIZABLE`.
     @FunctionalInterface
     public interface Body<T extends @Nullable Object> {
         T run(Connection connection) throws SQLException;
     }
 
-    /// Commits what `body` does, and returns what it returned when that was committed.
+    /// Runs `body` in a transaction, commits it, and returns the result of the committed run.
     ///
-    /// @throws SQLException what the database said last. With 08007 nobody knows yet whether the
-    ///   transaction was committed; else it was not
+    /// @throws SQLException the last error. With SQLSTATE 08007 the outcome is still unknown; with
+    ///   any other the transaction was not committed
     public <T extends @Nullable Object> T inTransaction(Body<T> body)
             throws SQLException, InterruptedException {
         long deadline = System.nanoTime() + patience.toNanos();
@@ -74,23 +76,23 @@ public final class SqlTransactions {
         }
     }
 
-    /// What a body returned, be it null.
+    /// Wraps the result of a body, which may be null.
     private record Made<T extends @Nullable Object>(T value) {}
 
-    /// One run of a body. The cluster remembers under the key what became of it.
+    /// One run of a body. The cluster stores its outcome under the idempotency key.
     private final class Attempt<T extends @Nullable Object> {
 
         private final String key = UUID.randomUUID().toString();
         private final Body<T> body;
 
-        /// Null until it is about to be committed.
+        /// Null until the body has returned.
         private @Nullable Made<T> made;
 
         Attempt(Body<T> body) {
             this.body = body;
         }
 
-        /// Null once it is committed.
+        /// Runs and commits the body. Returns the error, or null on success.
         @Nullable SQLException run() {
             Connection connection;
             try {
@@ -116,7 +118,8 @@ public final class SqlTransactions {
         }
     }
 
-    /// What goes wrong here says nothing of the transaction.
+    /// Resets and closes the connection. Errors are ignored, because they say nothing about the
+    /// transaction's outcome.
     private static void giveBack(Connection connection, boolean isCommitted) {
         try (connection) {
             if (!isCommitted) {
@@ -128,7 +131,7 @@ public final class SqlTransactions {
         }
     }
 
-    /// Asks until somebody knows.
+    /// Asks `ha.outcome` until a node responds. Throws 08007 if none does before the deadline.
     private boolean isCommitted(Attempt<?> attempt, long deadline, SQLException why)
             throws SQLException, InterruptedException {
         for (int number = 0; true; number++) {
@@ -161,7 +164,7 @@ public final class SqlTransactions {
                         why);
     }
 
-    /// Whether a commit that ended so may have been carried out.
+    /// Returns true if a commit that failed with this error may have succeeded.
     private static boolean isDoubtful(SQLException e) {
         var state = SqlFailures.state(e);
         return state.isEmpty() || state.startsWith("08") || state.startsWith("57P");

@@ -9,7 +9,7 @@ import java.time.ZoneOffset;
 import java.util.HexFormat;
 import java.util.UUID;
 
-/// Reads values that a node has written as text, in ISO form and UTC.
+/// Parses values from the nodes' text format, which uses ISO dates and UTC.
 final class SqlValues {
 
     private static final String BEFORE_CHRIST = " BC";
@@ -35,7 +35,7 @@ final class SqlValues {
         };
     }
 
-    /// Neither `NaN` nor `Infinity`.
+    /// Returns false for `NaN` and the infinities.
     private static boolean isFinite(String number) {
         return Character.isDigit(number.charAt(number.length() - 1));
     }
@@ -53,7 +53,7 @@ final class SqlValues {
                 Integer.parseInt(text.substring(year + 4, year + 6)));
     }
 
-    /// 24:00 exists in SQL alone.
+    /// SQL allows 24:00, but `LocalTime` does not.
     private static LocalTime time(String text) {
         return text.startsWith("24") ? LocalTime.MAX : LocalTime.parse(text);
     }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// The [KeyValueStore] over mainstay.v1 Store. Any thread.
+/// Implements [KeyValueStore] with the gRPC service `mainstay.v1.Store`. Thread-safe.
 final class StoreCalls implements KeyValueStore {
 
     private final Calls calls;

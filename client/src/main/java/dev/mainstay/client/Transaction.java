@@ -6,10 +6,11 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Conditions, what to do when all of them hold, and what to do otherwise: carried out at one
-/// revision, or not at all. At most 128 conditions and 128 operations a branch.
+/// An atomic if-then-else, like etcd's `Txn`: conditions, the operations to run if all of them
+/// hold, and the operations to run otherwise. It takes effect at one revision or not at all.
 ///
-/// Immutable; each method gives a changed copy of it. A key may be put only once on each path.
+/// A transaction may have at most 128 conditions, and 128 operations per branch. It may put a key
+/// only once on each path. The class is immutable: each method returns a modified copy.
 public final class Transaction {
 
     private final TxnRequest wire;
@@ -20,7 +21,7 @@ public final class Transaction {
         this.id = id;
     }
 
-    /// Without conditions.
+    /// Creates a transaction without conditions.
     public static Transaction of(Operation... operations) {
         return when().then(operations);
     }
@@ -33,18 +34,19 @@ public final class Transaction {
         return new Transaction(wire.build(), null);
     }
 
-    /// Appends to what is done when all conditions hold.
+    /// Appends operations to the branch that runs if all conditions hold.
     public Transaction then(Operation... operations) {
         return new Transaction(wire.toBuilder().addAllSuccess(wire(operations)).build(), id);
     }
 
-    /// Appends to what is done when a condition does not hold.
+    /// Appends operations to the branch that runs if any condition fails.
     public Transaction otherwise(Operation... operations) {
         return new Transaction(wire.toBuilder().addAllFailure(wire(operations)).build(), id);
     }
 
-    /// Sends it under an id of [Database#newTransactionId], for callers that must be able to ask
-    /// about it, or to send it again, after they crashed. Without it each call makes a new id.
+    /// Sets an id from [Database#newTransactionId]. An application that stores the id can ask for
+    /// the outcome or resend the transaction after it has crashed. Without this, each call gets a
+    /// new id.
     public Transaction withId(TransactionId newId) {
         return new Transaction(wire, newId);
     }

@@ -1,7 +1,7 @@
 package dev.mainstay.client;
 
-/// The transaction id was made void before its transaction came: by
-/// [Database#outcome(TransactionId)]. Nothing was changed, and nothing ever will be under this id.
+/// Thrown if [Database#outcome(TransactionId)] aborted the transaction's id before the transaction
+/// arrived. Nothing was changed, and nothing ever will be under this id.
 public final class TransactionAbortedException extends MainstayException {
 
     private static final long serialVersionUID = 1;

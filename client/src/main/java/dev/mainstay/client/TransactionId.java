@@ -2,14 +2,14 @@ package dev.mainstay.client;
 
 import java.util.regex.Pattern;
 
-/// The identity of one transaction, the same in all its attempts at all nodes: whatever is sent
-/// under it is carried out at most once.
+/// Identifies one transaction across all its attempts on all nodes. The cluster executes at most
+/// one transaction per id.
 ///
-/// It can be stored as text before the call, and asked about after a crash
-/// ([Database#outcome(TransactionId)]).
+/// To recover from a crash of the application, store [#toString] before the call, and later pass
+/// the parsed id to [Database#outcome(TransactionId)].
 ///
 /// @param high never 0
-/// @param since a revision that was known before the first attempt
+/// @param since a revision that the client knew before the first attempt
 public record TransactionId(long high, long low, long since) {
 
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{16})([0-9a-f]{16})@([0-9]+)");
@@ -23,7 +23,7 @@ public record TransactionId(long high, long low, long since) {
         }
     }
 
-    /// The inverse of [#toString].
+    /// Parses the output of [#toString].
     public static TransactionId parse(String text) {
         var parts = TEXT.matcher(text);
         if (!parts.matches()) {

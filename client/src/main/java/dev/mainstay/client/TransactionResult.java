@@ -2,16 +2,17 @@ package dev.mainstay.client;
 
 import java.util.List;
 
-/// A transaction was carried out.
+/// The result of a transaction.
 ///
-/// @param succeeded whether the conditions held, so that the first branch ran
-/// @param results of the branch's operations, in order; empty when `detailsLost`
-/// @param revision the revision that it made, or the newest when it changed nothing: a token
-/// @param detailsLost the results are too large for one answer (48 MB), or the answer is that of an
-///   earlier attempt, and history no longer holds what the results were made of
-/// @param repeated the answer is that of an earlier attempt
-/// @param id the id it ran under
-/// @param node address of the node that answered
+/// @param succeeded true if the conditions held and the `then` branch ran
+/// @param results the results of the branch's operations, in order; empty if `detailsLost`
+/// @param revision the transaction's revision, or the newest revision if it changed nothing; usable
+///   as a session token
+/// @param detailsLost true if the results exceed one response (48 MB), or if an earlier attempt ran
+///   the transaction and the history no longer holds what the results need
+/// @param repeated true if this is the stored result of an earlier attempt
+/// @param id the transaction's id
+/// @param node the address of the node that responded
 public record TransactionResult(
         boolean succeeded,
         List<OperationResult> results,

@@ -2,7 +2,8 @@ package dev.mainstay.client;
 
 import org.jspecify.annotations.Nullable;
 
-/// No node gave an answer until the deadline. Nothing was changed, unless [#isMaybeCommitted].
+/// Thrown if no node responded before the deadline. Nothing was changed, unless [#isMaybeCommitted]
+/// returns true.
 public class UnavailableException extends MainstayException {
 
     private static final long serialVersionUID = 1;

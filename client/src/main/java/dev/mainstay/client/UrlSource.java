@@ -9,7 +9,7 @@ import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/// Connections to a JDBC address, each a new one.
+/// A data source that opens a new connection to a JDBC URL each time.
 record UrlSource(String url) implements DataSource {
 
     @Override
@@ -29,7 +29,7 @@ record UrlSource(String url) implements DataSource {
 
     @Override
     public void setLogWriter(@Nullable PrintWriter out) {
-        // The driver has its own.
+        // The driver has its own logging.
     }
 
     @Override

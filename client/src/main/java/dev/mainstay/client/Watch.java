@@ -14,11 +14,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The changes of a range, each revision once, whole, in order, without gaps, whatever node carries
-/// them: a broken stream is taken up elsewhere at the next revision.
+/// A stream of the changes to a key range. It delivers each revision once, whole, in order and
+/// without gaps. If the connection breaks, the watch resumes at the next revision, on another node
+/// if necessary.
 ///
-/// Read it either with [#next], from any thread, or with [#publisher]. A reader that is slow slows
-/// the node's sending; nothing is dropped, and little is held here. Close it when done.
+/// Read it either with [#next], from any thread, or with [#publisher], and close it when you are
+/// done. A slow reader slows the node's sending down: nothing is dropped, and the client buffers
+/// little.
 public final class Watch implements AutoCloseable {
 
     private final ResumingWatch stream;
@@ -35,8 +37,8 @@ public final class Watch implements AutoCloseable {
     private boolean isClosed;
     private boolean isPublished;
 
-    /// @param batch null = only progress
-    /// @param isLastOfAnswer whether another answer may come once this is taken
+    /// @param batch null for a progress notification
+    /// @param isLastOfAnswer true if taking this item lets the node send another response
     private record Item(long revision, @Nullable WatchBatch batch, boolean isLastOfAnswer) {}
 
     private Watch(Calls calls, KeyRange range, WatchOptions options) {
@@ -50,7 +52,7 @@ public final class Watch implements AutoCloseable {
                         new Buffer());
     }
 
-    /// The stage completes when a node watches.
+    /// Starts a watch. The future completes once a node has created it.
     static CompletableFuture<Watch> start(Calls calls, KeyRange range, WatchOptions options) {
         var watch = new Watch(calls, range, options);
         watch.stream.start();
@@ -67,7 +69,7 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /// Puts into the buffer what the stream brings; on the event loop.
+    /// Queues what the stream delivers. Runs on the event loop.
     private final class Buffer implements ResumingWatch.Sink {
 
         @Override
@@ -147,11 +149,13 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /// The next revision's changes; empty when there are none for `timeout`.
+    /// Returns the changes of the next revision, or empty if none arrive within `timeout`. After an
+    /// exception, every later call throws it again.
     ///
-    /// Throws [CompactedException] when the watch begins with, or fell behind to, what is
-    /// compacted; another [MainstayException] when a node refuses it for good; both again on every
-    /// later call. Throws `IllegalStateException` once closed.
+    /// @throws CompactedException if the next revision has been compacted, because the watch
+    ///   started too early or fell behind
+    /// @throws MainstayException if a node has refused the watch permanently
+    /// @throws IllegalStateException if the watch is closed
     public Optional<WatchBatch> next(Duration timeout) throws InterruptedException {
         var item = take(Mainstay.nanos(timeout), () -> true);
         if (item == null) {
@@ -161,8 +165,8 @@ public final class Watch implements AutoCloseable {
         return Optional.ofNullable(item.batch());
     }
 
-    /// The next revision's changes, once there are some and `isWanted`; [#wake] makes it ask again.
-    /// Ends like [#next], whether they are wanted or not.
+    /// Waits until changes are available and `isWanted` is true; [#wake] makes it test `isWanted`
+    /// again. Throws like [#next], even while nothing is wanted.
     WatchBatch nextWhen(BooleanSupplier isWanted) throws InterruptedException {
         while (true) {
             var item = take(Long.MAX_VALUE, isWanted);
@@ -174,7 +178,7 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /// Not under our lock: the stream takes it under its own.
+    /// Must be called without our lock, because the stream takes our lock while it holds its own.
     private void drained(Item item) {
         if (item.isLastOfAnswer()) {
             stream.drained();
@@ -216,7 +220,8 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /// The next changes if they are wanted. Progress is taken note of in any case.
+    /// Returns the next changes if they are wanted. Progress notifications are consumed in any
+    /// case.
     private @Nullable Item poll(boolean areWanted) {
         while (!items.isEmpty() && (areWanted || items.getFirst().batch() == null)) {
             var item = items.removeFirst();
@@ -228,9 +233,12 @@ public final class Watch implements AutoCloseable {
         return null;
     }
 
-    /// The revision up to which everything was taken: a token, and where another watch can go on.
-    /// Of a watch that begins in the future, the one before its start: reads in a session with it
-    /// wait. Moves with progress from the node too, when nothing changes in the range.
+    /// Returns the revision up to which all changes have been taken from this watch. Use it as a
+    /// session token, or start another watch after it. It also advances with the node's progress
+    /// notifications, while the range does not change.
+    ///
+    /// For a watch that starts at a future revision, this is the revision before the start, so a
+    /// session read with this token waits.
     public long token() {
         lock.lock();
         try {
@@ -240,15 +248,15 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /// Asks the node to say how far it is, which moves [#token]. Does nothing once the watch is
-    /// over.
+    /// Asks the node for a progress notification, which advances [#token]. Does nothing once the
+    /// watch has ended.
     public void requestProgress() {
         stream.requestProgress();
     }
 
-    /// The batches as a stream for one subscriber, on a virtual thread of its own. It ends with
-    /// `onComplete` when the watch is closed, whether or not more was asked for. Use it instead of
-    /// [#next].
+    /// Returns the changes as a publisher, to use instead of [#next]. It accepts one subscriber,
+    /// and calls it on its own thread (virtual from Java 21 on). Closing the watch signals
+    /// `onComplete`, even without outstanding demand.
     public Flow.Publisher<WatchBatch> publisher() {
         return subscriber -> {
             boolean isFirst;
@@ -263,7 +271,7 @@ public final class Watch implements AutoCloseable {
         };
     }
 
-    /// Ends the watch; who waits in [#next] is woken.
+    /// Ends the watch, and wakes any thread that waits in [#next].
     @Override
     public void close() {
         stream.cancel();

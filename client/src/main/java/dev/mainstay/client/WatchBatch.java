@@ -2,9 +2,9 @@ package dev.mainstay.client;
 
 import java.util.List;
 
-/// All that one revision changed in the watched range: never a part of it.
+/// All changes that one revision made in the watched range. A revision is never split.
 ///
-/// @param revision resume after it with [WatchOptions#startingAt] `revision + 1`
+/// @param revision to resume after this batch, pass `revision + 1` to [WatchOptions#startingAt]
 public record WatchBatch(long revision, List<WatchEvent> events) {
 
     public WatchBatch {

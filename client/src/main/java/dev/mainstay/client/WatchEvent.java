@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /// One change of one key.
 ///
-/// @param entry the key as it is now; after a delete only its key and `modRevision` mean something
-/// @param previous what it held before; null when it did not exist, nobody asked, or it was
-///   compacted
+/// @param entry the key's new state; after a delete only `key` and `modRevision` are meaningful
+/// @param previous the entry before the change; null if there was none, if it was not requested, or
+///   if it has been compacted
 public record WatchEvent(Kind kind, KeyValue entry, @Nullable KeyValue previous) {
 
     public enum Kind {

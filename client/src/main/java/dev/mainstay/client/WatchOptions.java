@@ -2,12 +2,13 @@ package dev.mainstay.client;
 
 import dev.mainstay.client.proto.WatchCreateRequest;
 
-/// What a watch gives. Immutable; each method gives a changed copy of it.
+/// The options of a watch. Immutable: start from [#DEFAULT], and each method returns a modified
+/// copy.
 ///
-/// @param startRevision the first revision wanted; 0 = what comes after the watch is made
-/// @param returnsPrevious whether events hold what the key held before
-/// @param leavesOutPuts whether only deletes are wanted
-/// @param leavesOutDeletes whether only puts are wanted
+/// @param startRevision the first revision to deliver; 0 starts after the watch is created
+/// @param returnsPrevious whether events contain the entry before the change
+/// @param leavesOutPuts whether to filter out puts
+/// @param leavesOutDeletes whether to filter out deletes
 public record WatchOptions(
         long startRevision,
         boolean returnsPrevious,

@@ -5,16 +5,16 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Carries batches from a watch to one subscriber, as many as it asks for.
+/// Delivers a watch's batches to one subscriber, according to its demand.
 ///
-/// `run` is the life of one virtual thread, the only one that calls the subscriber; `request` and
-/// `cancel` come from any.
+/// `run` has its own thread, which delivers everything after `onSubscribe`. Any thread may call
+/// `request` and `cancel`.
 final class WatchPump implements Flow.Subscription, Runnable {
 
     private final Watch watch;
     private final Flow.Subscriber<? super WatchBatch> subscriber;
 
-    /// How many batches are asked for and not given yet; [Long#MAX_VALUE] = all there will be.
+    /// The number of batches requested but not yet delivered. [Long#MAX_VALUE] means unbounded.
     private final AtomicLong demand = new AtomicLong();
 
     // Set by the subscriber's threads, read by ours.
@@ -63,18 +63,19 @@ final class WatchPump implements Flow.Subscription, Runnable {
                 subscriber.onNext(batch);
             }
         } finally {
-            // Also when the subscriber throws: that is for the thread's handler, not for itself.
+            // Also if the subscriber throws. Its exception goes to the thread's handler, not to
+            // `onError`.
             watch.close();
         }
     }
 
-    /// The next batch, or null once the subscriber was told the end.
+    /// Returns the next batch, or null after signalling the end to the subscriber.
     private @Nullable WatchBatch take() {
         try {
             if (isCancelled) {
                 return null;
             }
-            // The end of the watch is told also to who has all it asked for.
+            // A subscriber without demand also learns that the watch has ended.
             var batch = watch.nextWhen(() -> demand.get() > 0);
             var unused = demand.updateAndGet(n -> n == Long.MAX_VALUE ? n : n - 1);
             return batch;

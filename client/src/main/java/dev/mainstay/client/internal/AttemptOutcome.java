@@ -2,15 +2,15 @@ package dev.mainstay.client.internal;
 
 import io.grpc.Status;
 
-/// What the end of one attempt says about the request it carried.
+/// Classifies a failed attempt by whether its request can have been executed.
 public enum AttemptOutcome {
-    /// The node's last word. Trying again gives the same.
+    /// The node returned a definite error. A retry would get the same.
     FINAL,
-    /// Certainly not carried out, because of the node or the way to it.
+    /// Certainly not executed, because the node refused the request or was unreachable.
     REFUSED,
-    /// Certainly not carried out, because there is no leader now.
+    /// Certainly not executed, because there is no leader.
     LEADERLESS,
-    /// Carried out or not: nobody here knows.
+    /// The request may or may not have been executed.
     UNKNOWN;
 
     private static final String ANOTHER_CLUSTER = "this node belongs to another cluster";
@@ -39,7 +39,7 @@ public enum AttemptOutcome {
         };
     }
 
-    /// Whether the node belongs to another cluster than the client.
+    /// Returns true if the node refused because it belongs to a different cluster than the client.
     static boolean isOfAnotherCluster(Status status) {
         var description = status.getDescription();
         return description != null && description.startsWith(ANOTHER_CLUSTER);

@@ -21,16 +21,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Signs a user on, and says with each call who asks. All nodes take the same token. Any thread.
+/// Logs a user in, and adds the auth token to each call. All nodes accept the same token.
+/// Thread-safe.
 public final class Authentication implements ClientInterceptor {
 
-    /// Of a call that shall be made again, with a new token: nothing was done.
+    /// The status of a call that was not executed and should be retried with a new token.
     static final Status AGAIN = Status.UNAUTHENTICATED.withDescription("signs on anew");
 
     private static final Metadata.Key<String> TOKEN =
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-    /// Nodes take it for a day.
+    /// How long a token is used. Nodes accept it for a day.
     private static final long TOKEN_NANOS = TimeUnit.HOURS.toNanos(6);
 
     private static final long ANSWER_SECONDS_MAX = 5;
@@ -60,7 +61,7 @@ public final class Authentication implements ClientInterceptor {
         };
     }
 
-    /// Sees when the token is taken no more.
+    /// Detects that a node has rejected the token.
     private final class Refusals<A> extends SimpleForwardingClientCallListener<A> {
 
         Refusals(ClientCall.Listener<A> listener) {
@@ -83,7 +84,7 @@ public final class Authentication implements ClientInterceptor {
         isKnown = false;
     }
 
-    /// For the calls over one channel.
+    /// Supplies the token for calls on one channel, and logs in first if necessary.
     private final class Ticket extends CallCredentials {
 
         private final Channel channel;
@@ -155,7 +156,9 @@ public final class Authentication implements ClientInterceptor {
                 });
     }
 
-    /// @param given null if there is none, because of `status`
+    /// Completes the calls that wait for the login.
+    ///
+    /// @param given the token, or null if the login failed with `status`
     private void end(@Nullable String given, Status status) {
         List<CallCredentials.MetadataApplier> all;
         synchronized (this) {

@@ -3,14 +3,14 @@ package dev.mainstay.client.internal;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/// Why a call has no answer.
+/// Describes why a call failed.
 ///
-/// @param status what the last attempt ended with
-/// @param isFinal a node decided so; otherwise time ran out
-/// @param maybeExecuted an attempt, not necessarily the last one, may have been carried out
-/// @param leaderMissing the last that was heard is that there is no leader
-/// @param attempts how often it was tried
-/// @param node the last node tried; null when none was
+/// @param status the status of the last attempt
+/// @param isFinal true if a node returned a definite error, false if the client gave up
+/// @param maybeExecuted true if any attempt may have been executed
+/// @param leaderMissing true if the last response said that there is no leader
+/// @param attempts the number of attempts
+/// @param node the last node tried, or null
 public record CallFailure(
         Status status,
         boolean isFinal,
@@ -19,25 +19,25 @@ public record CallFailure(
         int attempts,
         @Nullable NodeConnection node) {
 
-    /// Of calls that the client's own end has ended.
+    /// The status of calls that failed because the client was closed.
     static final Status CLOSED = Status.CANCELLED.withDescription("the database is closed");
 
     public boolean isClosed() {
         return status.equals(CLOSED);
     }
 
-    /// What the node said, or an empty text.
+    /// Returns the node's error message, or the empty string.
     public String text() {
         var description = status.getDescription();
         return description == null ? "" : description;
     }
 
-    /// The same, of a call of which nobody knows whether it was carried out before.
+    /// Returns a copy that is marked as possibly executed.
     public CallFailure inDoubt() {
         return with(true);
     }
 
-    /// The same, of a call that changes nothing.
+    /// Returns a copy that is marked as not executed, for a call that changes nothing.
     public CallFailure ofAReading() {
         return with(false);
     }

@@ -10,13 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that the views of one connected database share. Any thread.
+/// The state that all views of one `Database` share: transport, router, ids and timers.
+/// Thread-safe.
 public final class ClusterConnection {
 
-    /// @param seeds addresses to begin with, `host:port`
-    /// @param discovers whether to use the addresses that the nodes tell
-    /// @param preferred the node for reads while it works; null = any
-    /// @param attemptTimeout how long to wait for one node before another is tried
+    /// @param seeds the initial addresses, as `host:port`
+    /// @param discovers whether to use the addresses that the nodes advertise
+    /// @param preferred the node for reads while it is available, or null for any
+    /// @param attemptTimeout how long to wait for one node before trying another
     public record Settings(
             List<String> seeds,
             boolean discovers,
@@ -28,13 +29,13 @@ public final class ClusterConnection {
     private final SeenRevision revisions = new SeenRevision();
     private final long attemptTimeoutNanos;
 
-    /// The upper half of all transaction ids made here; 0 is the nodes' own.
+    /// The upper half of all transaction ids that this client creates. 0 is reserved for the nodes.
     private final long stream;
 
     private final AtomicLong lastId = new AtomicLong();
     private final UnsentIds unsentIds = new UnsentIds();
 
-    /// What waits for the event loop's clock; the one that removes an element runs it.
+    /// The pending timers. The thread that removes a timer from the set runs it.
     private final Set<Appointment> appointments = ConcurrentHashMap.newKeySet();
 
     // Set once by close; calls that start later fail at once.
@@ -47,7 +48,7 @@ public final class ClusterConnection {
         router = new Router(this, settings.seeds(), settings.discovers(), settings.preferred());
     }
 
-    /// Connects in the background: the first call waits for it, not this one.
+    /// Starts connecting in the background, and returns at once.
     public static ClusterConnection open(Settings settings, Transport transport) {
         var cluster = new ClusterConnection(settings, transport);
         cluster.router.start();
@@ -91,7 +92,7 @@ public final class ClusterConnection {
         return lastId.incrementAndGet();
     }
 
-    /// Of [#idStream].
+    /// Returns the unused ids of [#idStream].
     public UnsentIds unsentIds() {
         return unsentIds;
     }
@@ -108,7 +109,7 @@ public final class ClusterConnection {
         return transport;
     }
 
-    /// Runs `work` on the event loop later, or `otherwise` when the client closes before.
+    /// Runs `work` on the event loop after a delay, or `otherwise` if the client is closed first.
     public void schedule(Runnable work, long delayNanos, Runnable otherwise) {
         var appointment = new Appointment(work, otherwise);
         appointments.add(appointment);
@@ -123,7 +124,7 @@ public final class ClusterConnection {
         }
     }
 
-    /// Work for later that hears of it when there will be no later.
+    /// A delayed task, with a fallback that runs if the client is closed first.
     private final class Appointment implements Runnable {
 
         private final Runnable work;

@@ -21,10 +21,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// TCP, by Netty, on one thread for all nodes.
+/// The TCP transport, with one Netty event loop thread for all nodes.
 public final class NettyTransport implements Transport {
 
-    /// An answer may hold a large range; the client asked for it.
+    /// Generous, because the client may request a large range.
     private static final int INBOUND_BYTES_MAX = 256 << 20;
 
     /// Nodes permit a ping every 5 s.
@@ -45,8 +45,8 @@ public final class NettyTransport implements Transport {
         this(InsecureChannelCredentials.create(), null);
     }
 
-    /// @param user null for whoever needs no password
-    /// @throws IllegalArgumentException these certificates cannot be used
+    /// @param user null if no password is needed
+    /// @throws IllegalArgumentException if the certificates cannot be used
     public NettyTransport(ChannelCredentials credentials, @Nullable Authentication user) {
         this.credentials = credentials;
         if (user != null) {
@@ -63,10 +63,10 @@ public final class NettyTransport implements Transport {
                 .intercept(interceptors)
                 .channelType(NioSocketChannel.class)
                 .eventLoopGroup(group)
-                // Answers are handled where they are read: a hop to another thread would cost more
+                // Responses are handled on the event loop: a hop to another thread would cost more
                 // than the work.
                 .directExecutor()
-                // Retries are ours: they change the message and the node.
+                // We retry ourselves, because a retry changes the message and the node.
                 .disableRetry()
                 .maxInboundMessageSize(INBOUND_BYTES_MAX)
                 .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
@@ -74,8 +74,9 @@ public final class NettyTransport implements Transport {
                 .build();
     }
 
-    /// A call is not to end with the gRPC call that its caller happens to answer: it would inherit
-    /// that one's cancellation and deadline, and look like the failure of a node.
+    /// Detaches calls from the caller's gRPC context. If the application is itself serving a gRPC
+    /// call, our call would inherit that call's cancellation and deadline, which would look like a
+    /// node failure.
     private static final class OfNobody implements ClientInterceptor {
 
         @Override

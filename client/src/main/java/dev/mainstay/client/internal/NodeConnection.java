@@ -7,9 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// One node as this client sees it: its channels, and how it behaved lately. Any thread.
+/// The client's channels to one node, and the node's backoff state. Thread-safe.
 ///
-/// Streams have a channel of their own: a bulk watch must not fill the connection that calls use.
+/// Streams have their own channel, so that a busy watch cannot fill the connection that unary calls
+/// use.
 public final class NodeConnection {
 
     private static final long BACK_OFF_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -19,10 +20,10 @@ public final class NodeConnection {
     private final String address;
     private final Transport transport;
 
-    /// Guards the making of channels and `isClosed`.
+    /// Guards the creation of channels, and `isClosed`.
     private final Object making = new Object();
 
-    /// @param lastWake when it was last told to connect at once
+    /// @param lastWake when the channel's connect backoff was last reset
     private record Link(ManagedChannel channel, AtomicLong lastWake) {}
 
     // Written once under `making`, read without it on every call.
@@ -80,13 +81,13 @@ public final class NodeConnection {
         return new Link(channel, new AtomicLong(System.nanoTime()));
     }
 
-    /// gRPC waits up to two minutes between two connects. When to try again is decided here, so a
-    /// channel that failed connects soon.
+    /// Resets a failed channel's connect backoff, which in gRPC grows to two minutes. We decide
+    /// ourselves when to try a node again.
     private static ManagedChannel awake(Link link) {
         if (link.channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             long now = System.nanoTime();
             long last = link.lastWake.get();
-            // Many calls wait for the same connection: one of them asks for it.
+            // Many calls wait for the same connection, and only one of them resets the backoff.
             if (now - last > WAKE_GAP_NANOS && link.lastWake.compareAndSet(last, now)) {
                 link.channel.resetConnectBackoff();
             }
@@ -98,7 +99,8 @@ public final class NodeConnection {
         return failures == 0 || notBefore - now <= 0;
     }
 
-    /// Earlier is better among nodes that all failed.
+    /// Returns the end of the node's backoff. If all nodes have failed, the earliest is tried
+    /// first.
     long notBefore() {
         return notBefore;
     }

@@ -1,6 +1,6 @@
 package dev.mainstay.client.internal;
 
-/// Hears what became of a call: exactly one of the two, once, usually on the event loop.
+/// Receives the result of a call. Exactly one method is called, once, usually on the event loop.
 public interface Receiver<A> {
 
     void answered(A answer, NodeConnection from);

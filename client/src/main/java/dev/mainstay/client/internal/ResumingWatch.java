@@ -17,34 +17,34 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One watch over all the streams that carry it: when one breaks, the next begins, on another node
-/// if need be, where the last one ended.
+/// One logical watch over a series of gRPC streams. When a stream breaks, the next one resumes
+/// where it ended, on another node if necessary.
 ///
-/// Invariants, between any two calls:
+/// Invariants:
 ///
-/// - every event below `next` was given to the sink, and none at or above it;
-/// - answers asked for and not yet drained are at most [#ANSWERS_AHEAD].
+/// - The sink has received every event below revision `next`, and none at or above it.
+/// - At most [#ANSWERS_AHEAD] responses are requested and not yet drained.
 ///
-/// Callbacks of gRPC and timers run on the event loop, the rest on any thread.
+/// gRPC callbacks and timers run on the event loop. The other methods may run on any thread.
 public final class ResumingWatch {
 
-    /// Hears, on the event loop, in order.
+    /// Receives the watch's events, in order, on the event loop.
     public interface Sink {
 
-        /// The node watches from after `revision` on, which may lie in the future. Once.
+        /// Called once, when a node starts watching after `revision`, which may lie in the future.
         void created(long revision);
 
-        /// The events of one whole revision. The sink calls [#drained] some time after the last one
-        /// of an answer.
+        /// Delivers the events of one whole revision. The sink calls [#drained] once it has
+        /// consumed the last revision of a response.
         void changes(long revision, List<Event> events, boolean isLastOfAnswer);
 
-        /// All events up to `revision` were given.
+        /// Reports that all events up to `revision` have been delivered.
         void progress(long revision);
 
-        /// What the watch should begin with is gone.
+        /// Reports that the watch's next revision has been compacted.
         void compacted(long compactRevision, String reason);
 
-        /// A node's last word.
+        /// Reports that the watch has failed for good.
         void failed(CallFailure fault);
     }
 
@@ -52,8 +52,8 @@ public final class ResumingWatch {
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int PAUSE_DOUBLINGS_MAX = 6;
 
-    /// When so many refusals by another cluster's nodes follow each other, in some 3 s, there are
-    /// no others.
+    /// After this many consecutive refusals by nodes of another cluster, which takes about 3 s, the
+    /// watch fails.
     private static final int FOREIGN_MAX = 12;
 
     private static final Metadata.Key<String> NEEDS_LEADER =
@@ -69,7 +69,8 @@ public final class ResumingWatch {
 
     private long next;
 
-    /// What this client had seen when it asked: a node that is behind begins earlier.
+    /// The newest revision that the client had seen when it started the watch. A lagging node would
+    /// start earlier.
     private final long seen;
 
     private boolean isCreated;
@@ -77,14 +78,14 @@ public final class ResumingWatch {
     private int undrained;
     private int failures;
 
-    /// The last failures that were refusals by another cluster's nodes.
+    /// The number of consecutive refusals by nodes of another cluster.
     private int foreign;
 
     private @Nullable NodeConnection last;
     private @Nullable Line line;
 
-    /// @param template without its start
-    /// @param start the first revision wanted; 0 = after now
+    /// @param template the request without its start revision
+    /// @param start the first revision to deliver; 0 starts after the current one
     public ResumingWatch(
             ClusterConnection cluster,
             WatchCreateRequest template,
@@ -108,13 +109,13 @@ public final class ResumingWatch {
             last = node;
             var started = new Line(node);
             line = started;
-            // One more for the answer that the watch is there.
+            // One extra response confirms that the watch was created.
             started.open(next, ANSWERS_AHEAD - undrained + 1);
             cluster.schedule(started::giveUpUnlessCreated, cluster.attemptTimeoutNanos(), () -> {});
         }
     }
 
-    /// The sink has consumed one answer: another may come.
+    /// Requests another response, after the sink has consumed one.
     public void drained() {
         synchronized (lock) {
             undrained--;
@@ -159,7 +160,8 @@ public final class ResumingWatch {
         void open(long start, int answers) {
             var headers = cluster.router().headers();
             if (pin == null) {
-                // A node that lost its leader then ends the stream, and another may know better.
+                // With this header a node that loses its leader ends the stream, and we try another
+                // node.
                 headers.put(NEEDS_LEADER, "true");
             }
             call.start(this, headers);
@@ -195,8 +197,7 @@ public final class ResumingWatch {
             cluster.revisions().saw(revision);
             node.succeeded();
             if (next == 0) {
-                // Now it is known what "now" was: should this stream break, the next one begins
-                // there.
+                // Fixes the start revision, so that the next stream begins here if this one breaks.
                 next = Math.max(revision, seen) + 1;
             }
             if (!isCreated) {
@@ -242,13 +243,14 @@ public final class ResumingWatch {
         private void cancelled(WatchResponse answer) {
             var reason = answer.getCancelReason();
             long compact = answer.getCompactRevision();
-            // A node that was behind, and was given a newer state, ends what it had not come to.
+            // A lagging node that installs a snapshot cancels its watches, although the revision
+            // still exists elsewhere.
             boolean isBehind = compact != 0 && next >= compact;
             if (!isBehind && (compact != 0 || reason.contains("compacted"))) {
                 end();
                 sink.compacted(compact, reason);
             } else if (isBehind || reason.isEmpty() || reason.contains("no leader")) {
-                // No fault of the request's: the stream's end brings the next one.
+                // The request was not at fault. Ending this stream starts the next one.
                 isLineCreated = false;
                 call.cancel("cancelled by the node", null);
             } else {

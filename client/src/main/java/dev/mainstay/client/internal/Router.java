@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// Which node to ask. Any thread; what it knows is a hint, and a wrong hint costs one hop or one
-/// attempt: nodes forward what they cannot decide.
+/// Chooses the node for each attempt. Thread-safe. Its knowledge is only a hint: nodes forward what
+/// they cannot decide, so a wrong hint costs one hop or one attempt.
 public final class Router {
 
     /// A node may wait for silent members for a second before it answers.
@@ -37,7 +37,7 @@ public final class Router {
     /// Every node ever heard of, by address; a cluster has few.
     private final ConcurrentHashMap<String, NodeConnection> known = new ConcurrentHashMap<>();
 
-    /// True while a round of questions runs or its gap passes.
+    /// True during a discovery round and the gap after it.
     private final AtomicBoolean asking = new AtomicBoolean();
 
     // Replaced as a whole by the round in flight; read on every call.
@@ -45,8 +45,8 @@ public final class Router {
     private volatile @Nullable NodeConnection leader;
     private volatile NodeConnection home;
 
-    /// The cluster of the first node that answered, and the only one from then on: an address may
-    /// be given to another's node, and what this client has written and seen is not there.
+    /// The id of the first cluster that responded. The client then talks to no other, because an
+    /// address can pass to a node of a cluster that lacks what this client has written and seen.
     private volatile @Nullable String clusterId;
 
     Router(
@@ -74,7 +74,7 @@ public final class Router {
         cluster.repeat(this::ask, ROUND_PERIOD_SECONDS);
     }
 
-    /// What every request begins with; a new object each time, as gRPC adds to it.
+    /// Returns the headers for a request. The object is new each time, because gRPC adds to it.
     public Metadata headers() {
         var headers = new Metadata();
         var id = clusterId;
@@ -88,12 +88,13 @@ public final class Router {
         return known.computeIfAbsent(address, a -> new NodeConnection(a, cluster.transport()));
     }
 
-    /// The node that reads go to while it works.
+    /// Returns the home node, which serves reads until it fails.
     public NodeConnection home() {
         return home;
     }
 
-    /// The node to try now, after `last` did not answer (null = first attempt).
+    /// Returns the node to try next. `last` is the node of the failed attempt, or null for the
+    /// first attempt.
     public NodeConnection choose(Route route, @Nullable NodeConnection last) {
         long now = System.nanoTime();
         var first = route == Route.LEADER ? leader : null;
@@ -129,7 +130,7 @@ public final class Router {
         return last == null ? nodes.get(0) : last;
     }
 
-    /// A node gave no answer.
+    /// Records that a node did not respond.
     public void failed(NodeConnection node) {
         if (node == leader) {
             leader = null;
@@ -140,7 +141,7 @@ public final class Router {
         ask();
     }
 
-    /// A node answered that there is no leader.
+    /// Records that a node knows no leader.
     public void leaderless() {
         leader = null;
         ask();
@@ -156,7 +157,7 @@ public final class Router {
             int turn = ThreadLocalRandom.current().nextInt(order.size());
             Collections.rotate(order, turn);
             long now = System.nanoTime();
-            // Silent ones last; first the one to which reads should return.
+            // Unresponsive nodes go last. The node that reads should return to goes first.
             order.sort(Comparator.comparing(node -> !node.isUsable(now)));
             var first = preferred == null ? home : preferred;
             if (first == preferred || first.isUsable(now)) {
@@ -167,7 +168,7 @@ public final class Router {
         }
     }
 
-    /// Asks one node after the other who leads, until one knows.
+    /// One discovery round: asks the nodes in turn until one knows the leader.
     private final class Round implements Receiver<MembersResponse> {
 
         private final List<NodeConnection> order;
@@ -195,7 +196,8 @@ public final class Router {
         public void answered(MembersResponse answer, NodeConnection from) {
             var id = Long.toUnsignedString(answer.getClusterId());
             if (clusterId != null && !id.equals(clusterId)) {
-                // A proxy may have dropped what would have made it refuse.
+                // The node belongs to another cluster. A proxy may have dropped the header that
+                // would have made it refuse.
                 Router.this.failed(from);
                 askNext();
                 return;
@@ -221,7 +223,7 @@ public final class Router {
         }
     }
 
-    /// Takes over what a node knows; true when it knows a leader.
+    /// Adopts the members and the leader from a response. Returns true if the node knows a leader.
     private boolean learn(MembersResponse answer) {
         var nodes = new ArrayList<NodeConnection>();
         @Nullable NodeConnection leading = null;

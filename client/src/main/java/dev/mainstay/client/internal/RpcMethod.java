@@ -3,10 +3,10 @@ package dev.mainstay.client.internal;
 import io.grpc.MethodDescriptor;
 import java.util.function.UnaryOperator;
 
-/// A remote procedure, and how it may be tried again.
+/// A gRPC method with its routing and retry policy.
 ///
-/// @param isPatient whether one node may take all the time there is
-/// @param repeated what to send once an attempt may have been carried out
+/// @param isPatient whether one attempt may use all the time until the deadline
+/// @param repeated marks the request as a retry, once an attempt may have been executed
 public record RpcMethod<Q, A>(
         MethodDescriptor<Q, A> descriptor,
         Route route,
@@ -18,15 +18,15 @@ public record RpcMethod<Q, A>(
     public enum Route {
         /// The leader when it is known, which saves a hop.
         LEADER,
-        /// The client's home node: one that stays the same while it works.
+        /// The client's home node, which stays the same until it fails.
         HOME
     }
 
-    /// Which attempts may be followed by another.
+    /// Which failed attempts are retried.
     public enum Repeat {
-        /// All that did not get a final answer: the request does nothing twice.
+        /// Every attempt without a definite error, because the request is idempotent.
         ALWAYS,
-        /// Only those that certainly were not carried out.
+        /// Only attempts that certainly were not executed.
         IF_REFUSED,
         NEVER
     }

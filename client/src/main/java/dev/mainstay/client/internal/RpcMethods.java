@@ -39,7 +39,7 @@ import dev.mainstay.client.proto.TransferRequest;
 import dev.mainstay.client.proto.TransferResponse;
 import java.util.function.UnaryOperator;
 
-/// Every call that is made, with its retry rule.
+/// All gRPC methods that the SDK calls, with their retry policies.
 public final class RpcMethods {
 
     public static final RpcMethod<ReadRequest, ReadResponse> READ =
@@ -79,7 +79,7 @@ public final class RpcMethods {
     public static final RpcMethod<MembersRequest, MembersResponse> MEMBERS =
             RpcMethod.of(AdminGrpc.getMembersMethod(), Route.HOME, Repeat.ALWAYS);
 
-    /// One question to one node, for the router.
+    /// A single attempt at one node, for the router's discovery.
     static final RpcMethod<MembersRequest, MembersResponse> MEMBERS_ONCE =
             RpcMethod.of(AdminGrpc.getMembersMethod(), Route.HOME, Repeat.NEVER);
 

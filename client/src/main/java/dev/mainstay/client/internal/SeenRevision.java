@@ -3,20 +3,21 @@ package dev.mainstay.client.internal;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The newest revision that any answer to this client carried. Any thread.
+/// Tracks the newest revision in any response to this client. Thread-safe.
 ///
-/// It is what a first attempt sends as `since`: nodes forget outcomes after a while and refuse a
-/// `since` from before, so it must not be old.
+/// A write sends this revision as its `since`. It must be recent, because nodes forget outcomes
+/// after a while and reject a `since` from before that.
 public final class SeenRevision {
 
-    /// Far below any retention of outcomes.
+    /// How long a revision counts as recent. Far shorter than any retention of outcomes.
     private static final long CURRENT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long STAMP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final AtomicLong newest = new AtomicLong();
 
-    // A stamp that may lag by STAMP_NANOS, so that most answers write nothing shared.
+    // When a revision was last seen. It may lag by STAMP_NANOS, so that most responses need not
+    // write it.
     private volatile long seenAt = System.nanoTime() - CURRENT_NANOS;
 
     public void saw(long revision) {
@@ -33,7 +34,7 @@ public final class SeenRevision {
         return newest.get() > 0 && System.nanoTime() - seenAt < CURRENT_NANOS;
     }
 
-    /// A node said that what is known here is too old, or not of its cluster.
+    /// Forgets the revision, after a node has rejected it as too old or as not from its cluster.
     public void forget() {
         newest.set(0);
         seenAt = System.nanoTime() - CURRENT_NANOS;

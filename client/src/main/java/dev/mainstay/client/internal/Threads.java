@@ -3,7 +3,8 @@ package dev.mainstay.client.internal;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 
-/// Threads for what waits most of the time: virtual ones where this Java has them, from 21 on.
+/// Creates threads for work that mostly waits: virtual threads from Java 21 on, and daemon threads
+/// before.
 public final class Threads {
 
     private static final @Nullable Virtual VIRTUAL = Virtual.find();

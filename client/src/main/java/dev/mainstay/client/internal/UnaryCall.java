@@ -10,18 +10,18 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One request and all its attempts, until there is an answer or the deadline.
+/// Sends one request and retries it until it succeeds, fails for good, or reaches its deadline.
 ///
-/// One attempt runs at a time, and is its own listener; the next one starts only after the last
-/// one's end was heard. So the fields are handed from attempt to attempt and need no lock. Only
-/// [#cancel] comes from other threads.
+/// Only one attempt runs at a time, with this object as its listener, and the next starts after the
+/// previous one has closed. The fields therefore need no lock. Only [#cancel] is called from other
+/// threads.
 public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
 
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
     private static final int PAUSE_DOUBLINGS_MAX = 6;
 
-    /// An attempt that the deadline cuts off leaves behind a write of which nobody knows whether it
-    /// was carried out.
+    /// No retry starts with less time left than this, because an attempt that the deadline cuts off
+    /// leaves a write with an unknown outcome.
     private static final long REPETITION_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final int DOUBLINGS_MAX = 10;
@@ -35,7 +35,7 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
     private Q message;
     private int attempts;
 
-    /// Those that ended because their time was over.
+    /// The number of attempts that timed out.
     private int slowAttempts;
 
     private @Nullable NodeConnection node;
@@ -47,12 +47,13 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
 
     private @Nullable ClientCall<Q, A> attempt;
 
-    // Shared with whoever cancels. An attempt can be cancelled only once it is sent.
+    // Written by the sending thread and read by [#cancel]. An attempt can be cancelled only after
+    // it was sent.
     private volatile @Nullable ClientCall<Q, A> cancellable;
     private volatile boolean isCancelled;
 
     /// @param deadline a value of [System#nanoTime]
-    /// @param pin the only node to ask; null = the router chooses
+    /// @param pin the only node to ask, or null to let the router choose
     UnaryCall(
             ClusterConnection cluster,
             RpcMethod<Q, A> method,
@@ -72,7 +73,7 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
         try {
             send();
         } catch (RuntimeException e) {
-            // Such as an address that is none: another node may have a better one.
+            // For example an invalid address. Another node may have a valid one.
             var status = Status.UNAVAILABLE.withDescription("cannot be sent: " + e).withCause(e);
             judge(status, false, begun(node));
         }
@@ -106,7 +107,8 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
         }
     }
 
-    /// Some answers take long: once nobody has answered in the usual time, each has more.
+    /// Returns the attempt's timeout. It doubles after repeated timeouts, because some responses do
+    /// take long.
     private long usualPatience() {
         long usual = cluster.attemptTimeoutNanos();
         int doublings = (int) Math.max(0, Math.min(slowAttempts - 2L, DOUBLINGS_MAX));
@@ -130,8 +132,8 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
             answer = received;
             return;
         }
-        // A stream used for one exchange. Half-closed only now: a node may end the stream, answered
-        // or not, when it hears that no more requests come.
+        // This stream carries one exchange. It is half-closed only now, because a node may end a
+        // half-closed stream without responding.
         var call = begun(attempt);
         var from = begun(node);
         if (!isAnswered) {
@@ -163,8 +165,8 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
     private void judge(Status status, boolean sent, NodeConnection target) {
         var judgement = AttemptOutcome.of(status, sent);
         slowAttempts += status.getCode() == Status.Code.DEADLINE_EXCEEDED ? 1 : 0;
-        // An attempt that was cut off by the end of the call's own time says less than the one
-        // before it.
+        // An attempt that the call's deadline cut off is less informative than the previous one,
+        // whose status is kept.
         boolean isCutOff = deadline - System.nanoTime() <= 0 && attempts > 1;
         if (!isCutOff || status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
             lastStatus = status;
@@ -223,7 +225,7 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
         return new CallFailure(lastStatus, isFinal, maybeExecuted, leaderMissing, attempts, node);
     }
 
-    /// Ends the call early. Its receiver still hears the end.
+    /// Ends the call early. Its receiver is still notified.
     public void cancel() {
         isCancelled = true;
         var call = cancellable;

@@ -3,18 +3,20 @@ package dev.mainstay.client.internal;
 import java.util.HashSet;
 import java.util.Set;
 
-/// The ids made for callers under which certainly nothing was carried out yet. Any thread.
+/// Tracks the ids that were handed to the application and under which certainly nothing has been
+/// executed. Thread-safe.
 ///
-/// Of any other id that a caller brings nobody here knows what became of an earlier call.
+/// Any other id that the application passes may have been executed by an earlier call.
 public final class UnsentIds {
 
-    /// Of callers that make ids and use none. Who is forgotten counts as sent, which is safe.
+    /// Bounds the set if the application creates ids and never uses them. A forgotten id counts as
+    /// sent, which is safe.
     private static final int KEPT_MAX = 10_000;
 
     // Both guarded by this.
     private final Set<Long> unsent = new HashSet<>();
 
-    /// Of one call that is under way, and of no other one.
+    /// The ids that exactly one call is using now.
     private final Set<Long> used = new HashSet<>();
 
     public synchronized void add(long id) {
@@ -24,13 +26,13 @@ public final class UnsentIds {
         unsent.add(id);
     }
 
-    /// A call begins under this id: whether it is one of them. It no longer is then.
+    /// Registers a call under this id. Returns true if the id was unsent until now.
     public synchronized boolean take(long id) {
         if (unsent.remove(id)) {
             used.add(id);
             return true;
         }
-        // Another call may be under way: what becomes of that one says nothing any more.
+        // Another call may be using the id, so that call's failure no longer proves the id unsent.
         used.remove(id);
         return false;
     }

@@ -1,7 +1,8 @@
-/// Finds the right node, sends, and sends again: routing, retries, connections.
+/// The SDK's connections, routing and retries. Start at `UnaryCall`.
 ///
-/// Threads: calls from any thread, none blocks; answers arrive on the event loop. Speaks in wire
-/// messages and gRPC statuses only: what they mean to a user is said in `dev.mainstay.client`.
+/// Any thread may start a call, and none blocks; responses arrive on the event loop. This package
+/// deals only in protobuf messages and gRPC statuses, which `dev.mainstay.client` converts for the
+/// application.
 @NullMarked
 package dev.mainstay.client.internal;
 

@@ -18,7 +18,7 @@ import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.setting.SessionSettings;
+import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.txn.Strength;
@@ -353,7 +353,7 @@ final class RoleDdl {
                     case VALUE, CURRENT, MULTI -> false;
                 };
         if (!isSuperuser || !(isReset || name.equalsIgnoreCase(AlterSystem.STANDBY_NAMES))) {
-            SessionSettings.checkSettable(name, isSuperuser);
+            SettingRules.checkSettable(name, isSuperuser);
         }
     }
 
@@ -380,7 +380,7 @@ final class RoleDdl {
             case RESET, DEFAULT -> values.remove(key);
             case VALUE -> {
                 var value = DatabaseDdl.value(set);
-                SessionSettings.check(String.valueOf(name), value);
+                SettingRules.check(String.valueOf(name), value);
                 values.put(key, value);
             }
             case CURRENT ->

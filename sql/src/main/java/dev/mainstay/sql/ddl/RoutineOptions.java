@@ -7,7 +7,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ParallelSafety;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
-import dev.mainstay.sql.setting.SessionSettings;
+import dev.mainstay.sql.setting.SettingRules;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -107,14 +107,14 @@ final class RoutineOptions {
     private void set(VariableSetStmt setting) {
         var name = String.valueOf(setting.name());
         if (!ddl.permissions().isSuperuser()) {
-            SessionSettings.checkSettable(name, false);
+            SettingRules.checkSettable(name, false);
         }
         switch (setting.kind()) {
             case RESET_ALL -> draft.settings.clear();
             case RESET, DEFAULT -> draft.settings.remove(name);
             case VALUE -> {
                 var value = DatabaseDdl.value(setting);
-                SessionSettings.check(name, value);
+                SettingRules.check(name, value);
                 draft.settings.put(name, value);
             }
             case CURRENT ->

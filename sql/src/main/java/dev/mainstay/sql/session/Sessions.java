@@ -6,7 +6,7 @@ import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Backends;
-import dev.mainstay.sql.setting.SessionSettings;
+import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Isolation;
 import java.time.Duration;
@@ -179,7 +179,7 @@ public final class Sessions implements Backends, AutoCloseable {
     /// Returns this node's value of an integer setting, in the setting's unit.
     public long setting(String name) {
         look();
-        return SessionSettings.number(name, catalog.system());
+        return SettingRules.number(name, catalog.system());
     }
 
     /// Returns how long open transactions may continue when this node stops.
@@ -191,7 +191,7 @@ public final class Sessions implements Backends, AutoCloseable {
                 // The last known value applies.
             }
         }
-        return Duration.ofMillis(SessionSettings.number("ha.drain_timeout", catalog.system()));
+        return Duration.ofMillis(SettingRules.number("ha.drain_timeout", catalog.system()));
     }
 
     ScheduledThreadPoolExecutor timer() {

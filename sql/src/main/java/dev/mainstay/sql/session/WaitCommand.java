@@ -4,7 +4,7 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.SessionStmt.WaitStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.setting.SessionSettings;
+import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
@@ -99,7 +99,7 @@ final class WaitCommand {
 
     private static long timeout(String text) {
         try {
-            return SessionSettings.millis("timeout", text);
+            return SettingRules.millis("timeout", text);
         } catch (SqlException e) {
             throw new SqlException(
                     SqlState.INVALID_PARAMETER_VALUE,

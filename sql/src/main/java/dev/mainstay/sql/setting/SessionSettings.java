@@ -4,7 +4,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.ObjectNames;
-import dev.mainstay.sql.type.ValueLimit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -149,7 +148,7 @@ public final class SessionSettings {
         var key = SettingList.key(name);
         var setting = SettingList.find(key);
         if (setting == null) {
-            checkCustom(name);
+            SettingRules.checkCustom(name);
             put(key, value == null ? "" : value, isLocal);
             return;
         }
@@ -240,48 +239,6 @@ public final class SessionSettings {
         return key.equals("role") || key.equals("session_authorization") || key.equals("seed");
     }
 
-    /// Parses a duration, with a unit or in milliseconds. Throws 22023 if it is invalid or
-    /// negative.
-    public static long millis(String name, String value) {
-        var like = SettingList.find("statement_timeout");
-        if (like == null) {
-            throw SettingList.unknown(name);
-        }
-        return Long.parseLong(SettingValueParser.read(like, name, value));
-    }
-
-    /// Returns an integer setting in its base unit, for callers without a session.
-    ///
-    /// @param ofAll the values set by ALTER SYSTEM
-    public static long number(String name, Map<String, String> ofAll) {
-        var setting = SettingList.find(name);
-        if (setting == null) {
-            throw SettingList.unknown(name);
-        }
-        return Long.parseLong(
-                SettingValueParser.read(
-                        setting, name, ofAll.getOrDefault(name, setting.initial())));
-    }
-
-    /// Validates a value without setting it. Throws 22023 if it is invalid for the setting.
-    public static void check(String name, String value) {
-        var setting = SettingList.find(name);
-        if (setting == null) {
-            checkCustom(name);
-        } else {
-            var read = SettingValueParser.read(setting, name, value);
-            SettingChecks.check(setting, name, read, setting.initial());
-        }
-    }
-
-    /// Throws if the user may not SET this setting.
-    public static void checkSettable(String name, boolean isSuperuser) {
-        var setting = SettingList.find(name);
-        if (setting != null) {
-            checkContext(setting, name, isSuperuser);
-        }
-    }
-
     /// Sets a session default that the client asked for, after checking that the user may set it.
     public void setDefault(String name, String value) {
         var setting = SettingList.find(name);
@@ -296,7 +253,7 @@ public final class SessionSettings {
     public void restore(String name, String value) {
         var setting = SettingList.find(name);
         if (setting == null) {
-            checkCustom(name);
+            SettingRules.checkCustom(name);
             defaults.put(SettingList.key(name), value);
         } else {
             var read = SettingValueParser.read(setting, name, value);
@@ -311,60 +268,7 @@ public final class SessionSettings {
 
     private void checkContext(Setting setting, String name) {
         boolean isGuarded = setting.context() == Setting.Context.SUPERUSER;
-        checkContext(setting, name, isGuarded && session.isSuperuser());
-    }
-
-    private static void checkContext(Setting setting, String name, boolean isSuperuser) {
-        var parameter = "parameter \"" + name + "\" ";
-        switch (setting.context()) {
-            case INTERNAL -> throw fixed(parameter + "cannot be changed");
-            case POSTMASTER ->
-                    throw fixed(parameter + "cannot be changed without restarting the server");
-            case SIGHUP -> throw fixed(parameter + "cannot be changed now");
-            case BACKEND, SUPERUSER_BACKEND ->
-                    throw fixed(parameter + "cannot be set after connection start");
-            case SUPERUSER -> {
-                if (!isSuperuser) {
-                    throw new SqlException(
-                            SqlState.INSUFFICIENT_PRIVILEGE,
-                            "permission denied to set parameter \"" + name + "\"");
-                }
-            }
-            case USER -> {}
-        }
-    }
-
-    private static SqlException fixed(String message) {
-        return new SqlException(SqlState.CANT_CHANGE_RUNTIME_PARAM, message);
-    }
-
-    /// Checks the name of a custom setting. Applications may use any name with a dot, except under
-    /// the prefix `ha.`.
-    private static void checkCustom(String name) {
-        if (name.indexOf('.') < 0) {
-            throw SettingList.unknown(name);
-        }
-        if (name.toLowerCase(Locale.ROOT).startsWith("ha.")) {
-            throw invalidName(name).withDetail("\"ha\" is a reserved prefix.");
-        }
-        for (var part : ValueLimit.split(name, "\\.")) {
-            boolean isIdentifier = !part.isEmpty() && !Character.isDigit(part.charAt(0));
-            for (int i = 0; i < part.length() && isIdentifier; i++) {
-                char c = part.charAt(i);
-                isIdentifier = Character.isLetterOrDigit(c) || c == '_' || (i > 0 && c == '$');
-            }
-            if (!isIdentifier) {
-                throw invalidName(name)
-                        .withDetail(
-                                "Custom parameter names must be two or more simple identifiers"
-                                        + " separated by dots.");
-            }
-        }
-    }
-
-    private static SqlException invalidName(String name) {
-        return new SqlException(
-                SqlState.INVALID_NAME, "invalid configuration parameter name \"" + name + "\"");
+        SettingRules.checkContext(setting, name, isGuarded && session.isSuperuser());
     }
 
     /// Notes the start of a transaction, implicit or explicit.

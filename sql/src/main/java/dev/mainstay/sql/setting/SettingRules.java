@@ -1,0 +1,109 @@
+package dev.mainstay.sql.setting;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.ValueLimit;
+import java.util.Locale;
+import java.util.Map;
+
+/// The rules for settings that need no session: which names and values are valid, and who may set
+/// them. DDL uses them for the settings of roles and functions.
+public final class SettingRules {
+
+    private SettingRules() {}
+
+    /// Parses a duration, with a unit or in milliseconds. Throws 22023 if it is invalid or
+    /// negative.
+    public static long millis(String name, String value) {
+        var like = SettingList.find("statement_timeout");
+        if (like == null) {
+            throw SettingList.unknown(name);
+        }
+        return Long.parseLong(SettingValueParser.read(like, name, value));
+    }
+
+    /// Returns an integer setting in its base unit, for callers without a session.
+    ///
+    /// @param ofAll the values set by ALTER SYSTEM
+    public static long number(String name, Map<String, String> ofAll) {
+        var setting = SettingList.find(name);
+        if (setting == null) {
+            throw SettingList.unknown(name);
+        }
+        return Long.parseLong(
+                SettingValueParser.read(
+                        setting, name, ofAll.getOrDefault(name, setting.initial())));
+    }
+
+    /// Validates a value without setting it. Throws 22023 if it is invalid for the setting.
+    public static void check(String name, String value) {
+        var setting = SettingList.find(name);
+        if (setting == null) {
+            checkCustom(name);
+        } else {
+            var read = SettingValueParser.read(setting, name, value);
+            SettingChecks.check(setting, name, read, setting.initial());
+        }
+    }
+
+    /// Throws if the user may not SET this setting.
+    public static void checkSettable(String name, boolean isSuperuser) {
+        var setting = SettingList.find(name);
+        if (setting != null) {
+            checkContext(setting, name, isSuperuser);
+        }
+    }
+
+    static void checkContext(Setting setting, String name, boolean isSuperuser) {
+        var parameter = "parameter \"" + name + "\" ";
+        switch (setting.context()) {
+            case INTERNAL -> throw fixed(parameter + "cannot be changed");
+            case POSTMASTER ->
+                    throw fixed(parameter + "cannot be changed without restarting the server");
+            case SIGHUP -> throw fixed(parameter + "cannot be changed now");
+            case BACKEND, SUPERUSER_BACKEND ->
+                    throw fixed(parameter + "cannot be set after connection start");
+            case SUPERUSER -> {
+                if (!isSuperuser) {
+                    throw new SqlException(
+                            SqlState.INSUFFICIENT_PRIVILEGE,
+                            "permission denied to set parameter \"" + name + "\"");
+                }
+            }
+            case USER -> {}
+        }
+    }
+
+    private static SqlException fixed(String message) {
+        return new SqlException(SqlState.CANT_CHANGE_RUNTIME_PARAM, message);
+    }
+
+    /// Checks the name of a custom setting. Applications may use any name with a dot, except under
+    /// the prefix `ha.`.
+    static void checkCustom(String name) {
+        if (name.indexOf('.') < 0) {
+            throw SettingList.unknown(name);
+        }
+        if (name.toLowerCase(Locale.ROOT).startsWith("ha.")) {
+            throw invalidName(name).withDetail("\"ha\" is a reserved prefix.");
+        }
+        for (var part : ValueLimit.split(name, "\\.")) {
+            boolean isIdentifier = !part.isEmpty() && !Character.isDigit(part.charAt(0));
+            for (int i = 0; i < part.length() && isIdentifier; i++) {
+                char c = part.charAt(i);
+                isIdentifier = Character.isLetterOrDigit(c) || c == '_' || (i > 0 && c == '$');
+            }
+            if (!isIdentifier) {
+                throw invalidName(name)
+                        .withDetail(
+                                "Custom parameter names must be two or more simple identifiers"
+                                        + " separated by dots.");
+            }
+        }
+    }
+
+    private static SqlException invalidName(String name) {
+        return new SqlException(
+                SqlState.INVALID_NAME, "invalid configuration parameter name \"" + name + "\"");
+    }
+}
