@@ -32,9 +32,9 @@ public final class Admin {
     /// better reason.
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final Calls calls;
+    private final CallContext calls;
 
-    Admin(Calls calls) {
+    Admin(CallContext calls) {
         this.calls = calls;
     }
 
@@ -94,14 +94,14 @@ public final class Admin {
     }
 
     public Members members() throws InterruptedException {
-        return Pending.await(membersAsync());
+        return CallFuture.await(membersAsync());
     }
 
     public CompletionStage<Members> membersAsync() {
         return calls.start(
                 RpcMethods.MEMBERS,
                 MembersRequest.getDefaultInstance(),
-                new Pending<MembersResponse, Members>() {
+                new CallFuture<MembersResponse, Members>() {
                     @Override
                     Members convert(MembersResponse answer, NodeConnection from) {
                         return new Members(
@@ -114,12 +114,12 @@ public final class Admin {
 
     /// Transfers leadership to the member named `target`, and returns the new leader's name.
     public String transferLeadership(String target) throws InterruptedException {
-        return Pending.await(transferLeadershipAsync(target));
+        return CallFuture.await(transferLeadershipAsync(target));
     }
 
     /// Transfers leadership to any other voter, and returns the new leader's name.
     public String transferLeadership() throws InterruptedException {
-        return Pending.await(transferLeadershipAsync(""));
+        return CallFuture.await(transferLeadershipAsync(""));
     }
 
     /// The asynchronous form of [#transferLeadership(String)].
@@ -135,7 +135,7 @@ public final class Admin {
                 RpcMethods.TRANSFER,
                 request,
                 calls.deadline() + GRACE_NANOS,
-                new Pending<TransferResponse, String>() {
+                new CallFuture<TransferResponse, String>() {
                     @Override
                     String convert(TransferResponse answer, NodeConnection from) {
                         return answer.getLeader();
@@ -146,7 +146,7 @@ public final class Admin {
     /// Waits until the node has applied log index `atLeast`, and returns the digest of its state.
     /// Pass 0 for the current state.
     public Digest digest(long atLeast) throws InterruptedException {
-        return Pending.await(digestAsync(atLeast, false));
+        return CallFuture.await(digestAsync(atLeast, false));
     }
 
     /// Like [#digest(long)], and can verify the digest against the stored data.
@@ -154,7 +154,7 @@ public final class Admin {
     /// @param recompute whether to recompute the digest from the stored data
     /// @throws DataLossException if the recomputed digest differs
     public Digest digest(long atLeast, boolean recompute) throws InterruptedException {
-        return Pending.await(digestAsync(atLeast, recompute));
+        return CallFuture.await(digestAsync(atLeast, recompute));
     }
 
     public CompletionStage<Digest> digestAsync(long atLeast, boolean recompute) {
@@ -163,7 +163,7 @@ public final class Admin {
         return calls.start(
                 RpcMethods.DIGEST,
                 request,
-                new Pending<DigestResponse, Digest>() {
+                new CallFuture<DigestResponse, Digest>() {
                     @Override
                     Digest convert(DigestResponse answer, NodeConnection from) {
                         return new Digest(
@@ -182,7 +182,7 @@ public final class Admin {
     /// @throws RefusedException if another membership change is in progress, or too few other
     ///   members respond
     public List<Member> removeMember(String name) throws InterruptedException {
-        return Pending.await(removeMemberAsync(name));
+        return CallFuture.await(removeMemberAsync(name));
     }
 
     public CompletionStage<List<Member>> removeMemberAsync(String name) {
@@ -193,7 +193,7 @@ public final class Admin {
         return calls.start(
                 RpcMethods.CHANGE_MEMBERS,
                 request.build(),
-                new Pending<ChangeMembersResponse, List<Member>>() {
+                new CallFuture<ChangeMembersResponse, List<Member>>() {
                     @Override
                     List<Member> convert(ChangeMembersResponse answer, NodeConnection from) {
                         return Member.of(answer.getMembersList());
@@ -202,14 +202,14 @@ public final class Admin {
     }
 
     public NodeStatus status() throws InterruptedException {
-        return Pending.await(statusAsync());
+        return CallFuture.await(statusAsync());
     }
 
     public CompletionStage<NodeStatus> statusAsync() {
         return calls.start(
                 RpcMethods.STATUS,
                 StatusRequest.getDefaultInstance(),
-                new Pending<StatusResponse, NodeStatus>() {
+                new CallFuture<StatusResponse, NodeStatus>() {
                     @Override
                     NodeStatus convert(StatusResponse answer, NodeConnection from) {
                         return new NodeStatus(
@@ -230,14 +230,14 @@ public final class Admin {
     /// Returns etcd's hash of all keys at `revision`, or at the newest revision for 0. All members
     /// return the same hash for a revision.
     public KvHash hashKv(long revision) throws InterruptedException {
-        return Pending.await(hashKvAsync(revision));
+        return CallFuture.await(hashKvAsync(revision));
     }
 
     public CompletionStage<KvHash> hashKvAsync(long revision) {
         return calls.start(
                 RpcMethods.HASH_KV,
                 HashKVRequest.newBuilder().setRevision(revision).build(),
-                new Pending<HashKVResponse, KvHash>() {
+                new CallFuture<HashKVResponse, KvHash>() {
                     @Override
                     KvHash convert(HashKVResponse answer, NodeConnection from) {
                         return new KvHash(
@@ -253,7 +253,7 @@ public final class Admin {
     /// @throws CompactedException if that revision is already compacted
     /// @throws FutureRevisionException if that revision does not exist yet
     public void compact(long revision) throws InterruptedException {
-        var unused = Pending.await(compactAsync(revision));
+        var unused = CallFuture.await(compactAsync(revision));
     }
 
     /// The asynchronous form of [#compact]. The stage yields the newest revision.
@@ -261,7 +261,7 @@ public final class Admin {
         return calls.start(
                 RpcMethods.COMPACT,
                 CompactionRequest.newBuilder().setRevision(revision).build(),
-                new Pending<CompactionResponse, Long>() {
+                new CallFuture<CompactionResponse, Long>() {
                     @Override
                     Long convert(CompactionResponse answer, NodeConnection from) {
                         return answer.getHeader().getRevision();
@@ -269,7 +269,7 @@ public final class Admin {
 
                     @Override
                     public void failed(CallFailure fault) {
-                        var failure = Faults.of(fault);
+                        var failure = Exceptions.of(fault);
                         // An earlier attempt compacted, and its response was lost.
                         if (failure instanceof CompactedException && fault.maybeExecuted()) {
                             complete(calls.cluster().revisions().newest());

@@ -28,7 +28,7 @@ final class ChangeQuery implements AutoCloseable {
     private static final int FETCHED_ROWS = 500;
 
     /// The batch size for a table's existing rows.
-    private static final int PORTION = 1_000;
+    private static final int BATCH_ROWS = 1_000;
 
     /// The network timeout, after which a silent node is abandoned.
     private static final int SILENCE_MILLIS = 30_000;
@@ -101,7 +101,7 @@ final class ChangeQuery implements AutoCloseable {
                 end(its);
                 return new SqlCommit(position, null, changes);
             }
-            if (isFromRows && changes.size() == PORTION) {
+            if (isFromRows && changes.size() == BATCH_ROWS) {
                 return new SqlCommit("", null, changes);
             }
             if (!changes.isEmpty() && (isEnd || !its.equals(lsn))) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// The id's `since` must be recent at the first attempt, so a client that has had no response for a
 /// while reads a revision first. Each step starts when the previous one has completed, so no locks
 /// are needed.
-abstract class Commit<R> extends Pending<CommitResponse, R> {
+abstract class Commit<R> extends CallFuture<CommitResponse, R> {
 
     /// The largest message that any node accepts: `kv.request_bytes` is at most 10 MiB, plus half a
     /// MiB of overhead. A node with a lower setting rejects the request itself.
@@ -32,7 +32,7 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
                     .setKeysOnly(true)
                     .build();
 
-    private final Calls calls;
+    private final CallContext calls;
     private final TxnRequest txn;
     private final boolean isIdChosen;
 
@@ -43,7 +43,7 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
     private @Nullable TransactionId id;
 
     /// @param chosen the application's own id, or null to create one
-    Commit(Calls calls, TxnRequest txn, @Nullable TransactionId chosen) {
+    Commit(CallContext calls, TxnRequest txn, @Nullable TransactionId chosen) {
         this.calls = calls;
         this.txn = txn;
         this.isIdChosen = chosen != null;
@@ -59,7 +59,7 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
             send();
         } else {
             // A local read works without a leader.
-            look(ReadMode.LOCAL);
+            readRevision(ReadMode.LOCAL);
         }
         return this;
     }
@@ -87,32 +87,39 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
                     current);
             return;
         }
-        runs(calls.cluster().start(RpcMethods.COMMIT, request, deadline, calls.pin(), this));
+        attach(calls.cluster().start(RpcMethods.COMMIT, request, deadline, calls.pin(), this));
     }
 
     /// Reads the current revision, then sends the write.
-    private void look(ReadMode mode) {
+    private void readRevision(ReadMode mode) {
         var request = ReadRequest.newBuilder().setMode(mode).setRange(ANY_KEY).build();
-        runs(calls.cluster().start(RpcMethods.READ, request, deadline, calls.pin(), new Look()));
+        attach(
+                calls.cluster()
+                        .start(
+                                RpcMethods.READ,
+                                request,
+                                deadline,
+                                calls.pin(),
+                                new RevisionReceiver()));
     }
 
-    private final class Look implements Receiver<ReadResponse> {
+    private final class RevisionReceiver implements Receiver<ReadResponse> {
 
         @Override
         public void answered(ReadResponse answer, NodeConnection from) {
-            calls.saw(answer.getRange().getHeader().getRevision());
+            calls.observeRevision(answer.getRange().getHeader().getRevision());
             send();
         }
 
         @Override
         public void failed(CallFailure fault) {
-            completeExceptionally(Faults.of(fault.ofAReading()));
+            completeExceptionally(Exceptions.of(fault.ofRead()));
         }
     }
 
     private void fail(MainstayException why, TransactionId sentAs) {
         if (isIdChosen) {
-            calls.ends(sentAs, why.isMaybeCommitted());
+            calls.endCall(sentAs, why.isMaybeCommitted());
         }
         completeExceptionally(why);
     }
@@ -129,17 +136,17 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
     R convert(CommitResponse answer, NodeConnection from) {
         var sentAs = sentAs();
         if (isIdChosen) {
-            calls.ends(sentAs, true);
+            calls.endCall(sentAs, true);
         }
-        calls.saw(answer.getTxn().getHeader().getRevision());
+        calls.observeRevision(answer.getTxn().getHeader().getRevision());
         return convert(answer, sentAs, from.address());
     }
 
     @Override
     public void failed(CallFailure fault) {
         var sentAs = sentAs();
-        if (!Faults.isExpired(fault)) {
-            fail(Faults.of(isRepetition ? fault.inDoubt() : fault, sentAs), sentAs);
+        if (!Exceptions.isExpired(fault)) {
+            fail(Exceptions.of(isRepetition ? fault.inDoubt() : fault, sentAs), sentAs);
         } else if (isIdChosen || fault.maybeExecuted()) {
             completeExceptionally(
                     new OutcomeUnknownException(
@@ -151,7 +158,7 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
             // The read is strict because a partitioned node would return the same old revision.
             id = null;
             calls.cluster().revisions().forget();
-            look(ReadMode.STRICT);
+            readRevision(ReadMode.STRICT);
         }
     }
 }

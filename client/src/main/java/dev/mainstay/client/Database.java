@@ -20,22 +20,22 @@ import org.jspecify.annotations.Nullable;
 /// does nothing; close the `Database` that [Mainstay] returned.
 public final class Database implements KeyValueStore, AutoCloseable {
 
-    private final Calls calls;
+    private final CallContext calls;
     private final StoreCalls store;
     private final boolean isView;
 
     Database(ClusterConnection cluster, Duration timeout) {
-        this(new Calls(cluster, timeout, null, ignored -> {}), false);
+        this(new CallContext(cluster, timeout, null, ignored -> {}), false);
     }
 
-    private Database(Calls calls, boolean isView) {
+    private Database(CallContext calls, boolean isView) {
         this.calls = calls;
         this.store = new StoreCalls(calls);
         this.isView = isView;
     }
 
     private Database view(Duration timeout, @Nullable NodeConnection pin) {
-        return new Database(new Calls(calls.cluster(), timeout, pin, calls.tokens()), true);
+        return new Database(new CallContext(calls.cluster(), timeout, pin, calls.tokens()), true);
     }
 
     /// Returns a view that uses only the node that currently serves this client's reads.
@@ -66,7 +66,7 @@ public final class Database implements KeyValueStore, AutoCloseable {
     }
 
     public Watch watch(KeyRange range, WatchOptions options) throws InterruptedException {
-        return Pending.await(watchAsync(range, options));
+        return CallFuture.await(watchAsync(range, options));
     }
 
     public CompletionStage<Watch> watchAsync(KeyRange range, WatchOptions options) {
@@ -133,7 +133,7 @@ public final class Database implements KeyValueStore, AutoCloseable {
     }
 
     public Outcome outcome(TransactionId id) throws InterruptedException {
-        return Pending.await(outcomeAsync(id));
+        return CallFuture.await(outcomeAsync(id));
     }
 
     @Override

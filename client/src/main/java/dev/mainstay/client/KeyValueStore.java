@@ -51,19 +51,19 @@ public interface KeyValueStore {
     }
 
     default RangeResult getAll(KeyRange range, RangeOptions options) throws InterruptedException {
-        return Pending.await(getAllAsync(range, options));
+        return CallFuture.await(getAllAsync(range, options));
     }
 
     default RangeResult getAll(KeyRange range) throws InterruptedException {
-        return Pending.await(getAllAsync(range));
+        return CallFuture.await(getAllAsync(range));
     }
 
     default RangeResult get(Bytes key) throws InterruptedException {
-        return Pending.await(getAsync(key));
+        return CallFuture.await(getAsync(key));
     }
 
     default RangeResult get(String key) throws InterruptedException {
-        return Pending.await(getAsync(key));
+        return CallFuture.await(getAsync(key));
     }
 
     default RangeResult get(String key, ReadMode mode) throws InterruptedException {
@@ -71,15 +71,15 @@ public interface KeyValueStore {
     }
 
     default PutResult put(Bytes key, Bytes value, PutOptions options) throws InterruptedException {
-        return Pending.await(putAsync(key, value, options));
+        return CallFuture.await(putAsync(key, value, options));
     }
 
     default PutResult put(Bytes key, Bytes value) throws InterruptedException {
-        return Pending.await(putAsync(key, value));
+        return CallFuture.await(putAsync(key, value));
     }
 
     default PutResult put(String key, String value) throws InterruptedException {
-        return Pending.await(putAsync(key, value));
+        return CallFuture.await(putAsync(key, value));
     }
 
     default PutResult put(String key, String value, PutOptions options)
@@ -89,7 +89,7 @@ public interface KeyValueStore {
 
     default DeleteResult delete(KeyRange range, boolean returnsPrevious)
             throws InterruptedException {
-        return Pending.await(deleteAsync(range, returnsPrevious));
+        return CallFuture.await(deleteAsync(range, returnsPrevious));
     }
 
     default DeleteResult delete(KeyRange range) throws InterruptedException {
@@ -101,6 +101,6 @@ public interface KeyValueStore {
     }
 
     default TransactionResult transaction(Transaction transaction) throws InterruptedException {
-        return Pending.await(transactionAsync(transaction));
+        return CallFuture.await(transactionAsync(transaction));
     }
 }

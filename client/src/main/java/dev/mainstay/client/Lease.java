@@ -25,7 +25,7 @@ public final class Lease implements AutoCloseable {
     private static final long RETRY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long ATTEMPT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
-    private final Calls calls;
+    private final CallContext calls;
     private final long id;
     private final Duration ttl;
 
@@ -39,7 +39,7 @@ public final class Lease implements AutoCloseable {
     private boolean isRenewing = true;
 
     /// @param sentAt the [System#nanoTime] at which the grant was sent
-    Lease(Calls calls, long id, Duration ttl, long sentAt) {
+    Lease(CallContext calls, long id, Duration ttl, long sentAt) {
         this.calls = calls;
         this.id = id;
         this.ttl = ttl;
@@ -134,7 +134,7 @@ public final class Lease implements AutoCloseable {
 
     /// Ends the lease now, and deletes its keys.
     public void revoke() throws InterruptedException {
-        var unused = Pending.await(revokeAsync());
+        var unused = CallFuture.await(revokeAsync());
     }
 
     /// The asynchronous form of [#revoke]. The stage yields the revision that deleted the keys, or
@@ -155,7 +155,7 @@ public final class Lease implements AutoCloseable {
     public void close() {
         try {
             // Waits on a copy, so that an interrupt ends the wait but does not cancel the revoke.
-            var unused = Pending.await(revokeAsync().toCompletableFuture().copy());
+            var unused = CallFuture.await(revokeAsync().toCompletableFuture().copy());
         } catch (InterruptedException ignored) {
             Thread.currentThread().interrupt();
         } catch (MainstayException ignored) {

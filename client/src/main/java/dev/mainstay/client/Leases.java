@@ -22,16 +22,16 @@ public final class Leases {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final Calls calls;
+    private final CallContext calls;
 
-    Leases(Calls calls) {
+    Leases(CallContext calls) {
         this.calls = calls;
     }
 
     /// Grants a lease of at least `ttl`, rounded up to whole seconds. The client renews the lease
     /// until it is closed.
     public Lease grant(Duration ttl) throws InterruptedException {
-        return Pending.await(grantAsync(ttl));
+        return CallFuture.await(grantAsync(ttl));
     }
 
     public CompletionStage<Lease> grantAsync(Duration ttl) {
@@ -42,7 +42,7 @@ public final class Leases {
     }
 
     /// One grant. The client chooses the lease's id, so a retried grant creates only one lease.
-    private final class Grant extends Pending<LeaseGrantResponse, Lease> {
+    private final class Grant extends CallFuture<LeaseGrantResponse, Lease> {
 
         private final long seconds;
         private final long deadline = calls.deadline();
@@ -57,12 +57,12 @@ public final class Leases {
             id = RANDOM.nextLong(1, Long.MAX_VALUE);
             sentAt = System.nanoTime();
             var request = LeaseGrantRequest.newBuilder().setTTL(seconds).setID(id).build();
-            runs(calls.cluster().start(RpcMethods.GRANT, request, deadline, calls.pin(), this));
+            attach(calls.cluster().start(RpcMethods.GRANT, request, deadline, calls.pin(), this));
         }
 
         @Override
         Lease convert(LeaseGrantResponse answer, NodeConnection from) {
-            calls.saw(answer.getHeader().getRevision());
+            calls.observeRevision(answer.getHeader().getRevision());
             return lease(answer.getTTL());
         }
 
@@ -71,24 +71,24 @@ public final class Leases {
         }
 
         @Override
-        void give(Lease lease) {
-            lease.startRenewing(deadline, () -> super.give(lease));
+        void deliver(Lease lease) {
+            lease.startRenewing(deadline, () -> super.deliver(lease));
         }
 
         /// Revokes the lease: the caller never received it, so it would be renewed for ever.
         @Override
-        void unclaimed(Lease lease) {
+        void discard(Lease lease) {
             var unused = lease.revokeAsync();
         }
 
         @Override
         public void failed(CallFailure fault) {
-            var failure = Faults.of(fault);
+            var failure = Exceptions.of(fault);
             if (!(failure instanceof LeaseExistsException)) {
                 completeExceptionally(failure);
             } else if (fault.maybeExecuted()) {
                 // An earlier attempt granted the lease, and its response was lost.
-                give(lease(seconds));
+                deliver(lease(seconds));
             } else {
                 send();
             }
@@ -99,7 +99,7 @@ public final class Leases {
     ///
     /// @throws LeaseNotFoundException if the lease does not exist
     public LeaseTimes timeToLive(long id, boolean withKeys) throws InterruptedException {
-        return Pending.await(timeToLiveAsync(id, withKeys));
+        return CallFuture.await(timeToLiveAsync(id, withKeys));
     }
 
     public CompletionStage<LeaseTimes> timeToLiveAsync(long id, boolean withKeys) {
@@ -107,7 +107,7 @@ public final class Leases {
         return calls.start(
                 RpcMethods.TIME_TO_LIVE,
                 request,
-                new Pending<LeaseTimeToLiveResponse, LeaseTimes>() {
+                new CallFuture<LeaseTimeToLiveResponse, LeaseTimes>() {
                     @Override
                     LeaseTimes convert(LeaseTimeToLiveResponse answer, NodeConnection from) {
                         if (answer.getTTL() < 0) {
@@ -123,14 +123,14 @@ public final class Leases {
 
     /// Returns the ids of all leases.
     public List<Long> list() throws InterruptedException {
-        return Pending.await(listAsync());
+        return CallFuture.await(listAsync());
     }
 
     public CompletionStage<List<Long>> listAsync() {
         return calls.start(
                 RpcMethods.LEASES,
                 LeaseLeasesRequest.getDefaultInstance(),
-                new Pending<LeaseLeasesResponse, List<Long>>() {
+                new CallFuture<LeaseLeasesResponse, List<Long>>() {
                     @Override
                     List<Long> convert(LeaseLeasesResponse answer, NodeConnection from) {
                         return answer.getLeasesList().stream().map(LeaseStatus::getID).toList();
@@ -142,7 +142,7 @@ public final class Leases {
     ///
     /// @throws LeaseNotFoundException if the lease does not exist
     public void revoke(long id) throws InterruptedException {
-        var unused = Pending.await(revokeAsync(id));
+        var unused = CallFuture.await(revokeAsync(id));
     }
 
     /// The asynchronous form of [#revoke(long)]. The stage yields the revision that deleted the
@@ -151,20 +151,20 @@ public final class Leases {
         return revoke(calls, id);
     }
 
-    static CompletionStage<Long> revoke(Calls calls, long id) {
+    static CompletionStage<Long> revoke(CallContext calls, long id) {
         return calls.start(
                 RpcMethods.REVOKE,
                 LeaseRevokeRequest.newBuilder().setID(id).build(),
-                new Pending<LeaseRevokeResponse, Long>() {
+                new CallFuture<LeaseRevokeResponse, Long>() {
                     @Override
                     Long convert(LeaseRevokeResponse answer, NodeConnection from) {
-                        calls.saw(answer.getHeader().getRevision());
+                        calls.observeRevision(answer.getHeader().getRevision());
                         return answer.getHeader().getRevision();
                     }
 
                     @Override
                     public void failed(CallFailure fault) {
-                        var failure = Faults.of(fault);
+                        var failure = Exceptions.of(fault);
                         // An earlier attempt revoked the lease, and its response was lost.
                         if (failure instanceof LeaseNotFoundException && fault.maybeExecuted()) {
                             complete(calls.cluster().revisions().newest());

@@ -60,9 +60,9 @@ public final class Lock implements AutoCloseable {
             release(database, key, token);
         } catch (InterruptedException ignored) {
             Thread.currentThread().interrupt();
-            insist(lease, () -> release(database, key, token));
+            retryInBackground(lease, () -> release(database, key, token));
         } catch (MainstayException ignored) {
-            insist(lease, () -> release(database, key, token));
+            retryInBackground(lease, () -> release(database, key, token));
         }
     }
 
@@ -91,7 +91,7 @@ public final class Lock implements AutoCloseable {
     private static long enqueue(Database database, String key, Lease lease, long deadline)
             throws InterruptedException {
         while (true) {
-            var result = takePlace(database, key, lease);
+            var result = createKey(database, key, lease);
             if (result.succeeded()) {
                 return result.revision();
             }
@@ -103,7 +103,7 @@ public final class Lock implements AutoCloseable {
 
     /// Creates the key if it is absent. Its value identifies this attempt, because another holder
     /// may share the lease.
-    private static TransactionResult takePlace(Database database, String key, Lease lease)
+    private static TransactionResult createKey(Database database, String key, Lease lease)
             throws InterruptedException {
         var id = database.newTransactionId();
         var owner = Bytes.of(id.toString());
@@ -114,17 +114,17 @@ public final class Lock implements AutoCloseable {
                             .then(Operation.put(Bytes.of(key), owner, options))
                             .withId(id));
         } catch (InterruptedException e) {
-            insist(lease, () -> takeBack(database, key, id, owner));
+            retryInBackground(lease, () -> deleteOwnKey(database, key, id, owner));
             throw e;
         } catch (MainstayException e) {
             if (e.isMaybeCommitted()) {
-                insist(lease, () -> takeBack(database, key, id, owner));
+                retryInBackground(lease, () -> deleteOwnKey(database, key, id, owner));
             }
             throw e;
         }
     }
 
-    private static void takeBack(Database database, String key, TransactionId id, Bytes owner)
+    private static void deleteOwnKey(Database database, String key, TransactionId id, Bytes owner)
             throws InterruptedException {
         // Settle the outcome first: after that the transaction can no longer write the key.
         if (database.outcome(id).state() != Outcome.State.ABORTED) {
@@ -133,18 +133,18 @@ public final class Lock implements AutoCloseable {
         }
     }
 
-    private interface Retreat {
+    private interface Cleanup {
         void run() throws InterruptedException;
     }
 
-    /// Retries `retreat` in the background until it succeeds. An abandoned key would otherwise
+    /// Retries `cleanup` in the background until it succeeds. An abandoned key would otherwise
     /// block all other waiters for as long as its lease is renewed.
-    private static void insist(Lease lease, Retreat retreat) {
+    private static void retryInBackground(Lease lease, Cleanup cleanup) {
         Threads.start(
                 "mainstay-unlock",
                 () -> {
                     try {
-                        while (!lease.isOver() && !succeeds(retreat)) {
+                        while (!lease.isOver() && !succeeds(cleanup)) {
                             Thread.sleep(PAUSE.toMillis());
                         }
                     } catch (InterruptedException ignored) {
@@ -153,9 +153,9 @@ public final class Lock implements AutoCloseable {
                 });
     }
 
-    private static boolean succeeds(Retreat retreat) throws InterruptedException {
+    private static boolean succeeds(Cleanup cleanup) throws InterruptedException {
         try {
-            retreat.run();
+            cleanup.run();
             return true;
         } catch (MainstayException ignored) {
             return false;

@@ -14,10 +14,11 @@ public final class Session implements KeyValueStore {
     private final AtomicLong token = new AtomicLong();
     private final StoreCalls store;
 
-    Session(Calls calls) {
+    Session(CallContext calls) {
         store =
                 new StoreCalls(
-                        new Calls(calls.cluster(), calls.timeout(), calls.pin(), this::advanceTo));
+                        new CallContext(
+                                calls.cluster(), calls.timeout(), calls.pin(), this::advanceTo));
     }
 
     /// Returns the newest revision that this session has seen, or 0 if it has seen none.

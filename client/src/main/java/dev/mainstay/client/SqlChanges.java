@@ -16,9 +16,9 @@ import javax.sql.DataSource;
 /// }
 /// ```
 ///
-/// Any node can serve a feed, and a position is valid on all of them. Put the addresses of all nodes
-/// into the URL, with `targetServerType=preferSecondary` to keep the load off the leader. The user
-/// needs the SELECT privilege on the tables.
+/// Any node can serve a feed, and a position is valid on all of them. Put the addresses of all
+/// nodes into the URL, with `targetServerType=preferSecondary` to keep the load off the leader. The
+/// user needs the SELECT privilege on the tables.
 public final class SqlChanges {
 
     private final DataSource source;

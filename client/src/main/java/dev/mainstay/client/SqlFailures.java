@@ -11,7 +11,7 @@ final class SqlFailures {
     private static final int PAUSE_DOUBLINGS_MAX = 6;
 
     /// Conflicts, deadlocks, and nodes that are stopping, starting or no longer the leader.
-    private static final Set<String> PASSING =
+    private static final Set<String> TRANSIENT =
             Set.of("40001", "40P01", "57P01", "57P02", "57P03", "25006");
 
     private SqlFailures() {}
@@ -22,14 +22,14 @@ final class SqlFailures {
     }
 
     /// Returns true if a retry may succeed, later or on another connection.
-    static boolean isPassing(SQLException e) {
-        return PASSING.contains(state(e)) || state(e).startsWith("08");
+    static boolean isTransient(SQLException e) {
+        return TRANSIENT.contains(state(e)) || state(e).startsWith("08");
     }
 
     /// Sleeps before a retry. Returns false without sleeping if the pause would pass the deadline.
     ///
     /// @param number the number of earlier pauses
-    static boolean pause(int number, long deadline) throws InterruptedException {
+    static boolean backOff(int number, long deadline) throws InterruptedException {
         long most = PAUSE_MILLIS_MIN << Math.min(number, PAUSE_DOUBLINGS_MAX);
         long millis = ThreadLocalRandom.current().nextLong(most / 2, most + 1);
         if (System.nanoTime() + millis * 1_000_000 - deadline > 0) {

@@ -53,7 +53,7 @@ public final class SqlFeed implements AutoCloseable {
                 connection.setAutoCommit(true);
                 return lsn;
             } catch (SQLException e) {
-                if (!SqlFailures.isPassing(e) || !SqlFailures.pause(number, deadline)) {
+                if (!SqlFailures.isTransient(e) || !SqlFailures.backOff(number, deadline)) {
                     throw e;
                 }
             }
@@ -110,11 +110,11 @@ public final class SqlFeed implements AutoCloseable {
                     failures = 0;
                     giveUp = System.nanoTime() + PATIENCE.toNanos();
                 } catch (SQLException e) {
-                    giveBack();
+                    closeQuery();
                     if (SqlFailures.state(e).equals(PositionTooOldException.STATE)) {
                         throw new PositionTooOldException(e);
                     }
-                    if (!SqlFailures.isPassing(e) || !SqlFailures.pause(failures++, giveUp)) {
+                    if (!SqlFailures.isTransient(e) || !SqlFailures.backOff(failures++, giveUp)) {
                         throw e;
                     }
                 }
@@ -124,7 +124,7 @@ public final class SqlFeed implements AutoCloseable {
             }
         } finally {
             if (isClosed) {
-                giveBack();
+                closeQuery();
             }
             turn.unlock();
         }
@@ -149,7 +149,7 @@ public final class SqlFeed implements AutoCloseable {
         return commit;
     }
 
-    private void giveBack() {
+    private void closeQuery() {
         var open = query;
         query = null;
         if (open != null) {
@@ -163,7 +163,7 @@ public final class SqlFeed implements AutoCloseable {
         isClosed = true;
         if (turn.tryLock()) {
             try {
-                giveBack();
+                closeQuery();
             } finally {
                 turn.unlock();
             }

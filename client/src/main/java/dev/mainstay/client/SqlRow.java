@@ -32,7 +32,7 @@ public final class SqlRow {
         @Nullable String[] itsValues = new @Nullable String[wanted.size()];
         for (var column : wanted) {
             itsValues[itsTypes.size()] = text(column);
-            itsTypes.add(types.get(place(column)));
+            itsTypes.add(types.get(indexOf(column)));
         }
         return new SqlRow(wanted, itsTypes, itsValues);
     }
@@ -45,9 +45,9 @@ public final class SqlRow {
     ///
     /// @throws IllegalArgumentException if there is no such column
     public @Nullable Object get(String column) {
-        int place = place(column);
-        var text = values[place];
-        return text == null ? null : SqlValues.read(types.get(place), text);
+        int index = indexOf(column);
+        var text = values[index];
+        return text == null ? null : SqlValues.read(types.get(index), text);
     }
 
     /// Returns a column's value cast to `type`, or null for NULL.
@@ -59,15 +59,15 @@ public final class SqlRow {
 
     /// Returns a column's value in SQL's text format, or null for NULL.
     public @Nullable String text(String column) {
-        return values[place(column)];
+        return values[indexOf(column)];
     }
 
-    private int place(String column) {
-        int place = columns.indexOf(column);
-        if (place < 0) {
+    private int indexOf(String column) {
+        int index = columns.indexOf(column);
+        if (index < 0) {
             throw new IllegalArgumentException("no column " + column + " among " + columns);
         }
-        return place;
+        return index;
     }
 
     /// Returns all values by column name, in column order.

@@ -61,23 +61,23 @@ public final class SqlTransactions {
         for (int number = 0; true; number++) {
             var attempt = new Attempt<>(body);
             var failure = attempt.run();
-            var made = attempt.made;
-            if (made != null
+            var returned = attempt.returned;
+            if (returned != null
                     && (failure == null
                             || (isDoubtful(failure) && isCommitted(attempt, deadline, failure)))) {
-                return made.value;
+                return returned.value;
             }
             if (failure == null) {
                 throw new AssertionError("committed without a result");
             }
-            if (!SqlFailures.isPassing(failure) || !SqlFailures.pause(number, deadline)) {
+            if (!SqlFailures.isTransient(failure) || !SqlFailures.backOff(number, deadline)) {
                 throw failure;
             }
         }
     }
 
     /// Wraps the result of a body, which may be null.
-    private record Made<T extends @Nullable Object>(T value) {}
+    private record Returned<T extends @Nullable Object>(T value) {}
 
     /// One run of a body. The cluster stores its outcome under the idempotency key.
     private final class Attempt<T extends @Nullable Object> {
@@ -86,7 +86,7 @@ public final class SqlTransactions {
         private final Body<T> body;
 
         /// Null until the body has returned.
-        private @Nullable Made<T> made;
+        private @Nullable Returned<T> returned;
 
         Attempt(Body<T> body) {
             this.body = body;
@@ -106,21 +106,21 @@ public final class SqlTransactions {
                 try (var statement = connection.createStatement()) {
                     statement.execute("SET LOCAL ha.idempotency_key = '" + key + "'");
                 }
-                made = new Made<>(body.run(connection));
+                returned = new Returned<>(body.run(connection));
                 connection.commit();
                 isCommitted = true;
                 return null;
             } catch (SQLException e) {
                 return e;
             } finally {
-                giveBack(connection, isCommitted);
+                release(connection, isCommitted);
             }
         }
     }
 
     /// Resets and closes the connection. Errors are ignored, because they say nothing about the
     /// transaction's outcome.
-    private static void giveBack(Connection connection, boolean isCommitted) {
+    private static void release(Connection connection, boolean isCommitted) {
         try (connection) {
             if (!isCommitted) {
                 connection.rollback();
@@ -144,12 +144,12 @@ public final class SqlTransactions {
                     }
                 }
             } catch (SQLException e) {
-                if (!SqlFailures.isPassing(e)) {
+                if (!SqlFailures.isTransient(e)) {
                     why.addSuppressed(e);
                     throw unknown(why);
                 }
             }
-            if (!SqlFailures.pause(number, deadline)) {
+            if (!SqlFailures.backOff(number, deadline)) {
                 throw unknown(why);
             }
         }

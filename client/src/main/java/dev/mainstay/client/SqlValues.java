@@ -29,8 +29,8 @@ final class SqlValues {
             case "uuid" -> UUID.fromString(text);
             case "date" -> date(text);
             case "time without time zone" -> time(text);
-            case "timestamp without time zone" -> moment(text);
-            case "timestamp with time zone" -> momentWithZone(text);
+            case "timestamp without time zone" -> timestamp(text);
+            case "timestamp with time zone" -> timestampWithZone(text);
             default -> text;
         };
     }
@@ -58,7 +58,7 @@ final class SqlValues {
         return text.startsWith("24") ? LocalTime.MAX : LocalTime.parse(text);
     }
 
-    private static LocalDateTime moment(String text) {
+    private static LocalDateTime timestamp(String text) {
         if (text.endsWith("infinity")) {
             return text.startsWith("-") ? LocalDateTime.MIN : LocalDateTime.MAX;
         }
@@ -67,10 +67,10 @@ final class SqlValues {
         return LocalDateTime.of(date(text), LocalTime.parse(text.substring(space + 1, end)));
     }
 
-    private static OffsetDateTime momentWithZone(String text) {
+    private static OffsetDateTime timestampWithZone(String text) {
         if (text.endsWith("infinity")) {
             return text.startsWith("-") ? OffsetDateTime.MIN : OffsetDateTime.MAX;
         }
-        return moment(text.replace("+00", "")).atOffset(ZoneOffset.UTC);
+        return timestamp(text.replace("+00", "")).atOffset(ZoneOffset.UTC);
     }
 }

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// Implements [KeyValueStore] with the gRPC service `mainstay.v1.Store`. Thread-safe.
 final class StoreCalls implements KeyValueStore {
 
-    private final Calls calls;
+    private final CallContext calls;
 
-    StoreCalls(Calls calls) {
+    StoreCalls(CallContext calls) {
         this.calls = calls;
     }
 
@@ -30,10 +30,10 @@ final class StoreCalls implements KeyValueStore {
         return calls.start(
                 RpcMethods.READ,
                 request.build(),
-                new Pending<ReadResponse, RangeResult>() {
+                new CallFuture<ReadResponse, RangeResult>() {
                     @Override
                     RangeResult convert(ReadResponse answer, NodeConnection from) {
-                        calls.saw(answer.getRange().getHeader().getRevision());
+                        calls.observeRevision(answer.getRange().getHeader().getRevision());
                         return RangeResult.of(answer.getRange(), staleness(answer), from.address());
                     }
                 });
@@ -85,7 +85,7 @@ final class StoreCalls implements KeyValueStore {
             TransactionResult convert(CommitResponse answer, TransactionId id, String node) {
                 return new TransactionResult(
                         answer.getTxn().getSucceeded(),
-                        OperationAnswers.of(responsesOf(answer), node),
+                        OperationResults.of(responsesOf(answer), node),
                         revisionOf(answer),
                         answer.getResponsesLost(),
                         answer.getRepeatedAnswer(),
@@ -100,7 +100,7 @@ final class StoreCalls implements KeyValueStore {
         return calls.start(
                 RpcMethods.OUTCOME,
                 request,
-                new Pending<OutcomeResponse, Outcome>() {
+                new CallFuture<OutcomeResponse, Outcome>() {
                     @Override
                     Outcome convert(OutcomeResponse answer, NodeConnection from) {
                         var state =

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Watch implements AutoCloseable {
 
     private final ResumingWatch stream;
-    private final Calls calls;
+    private final CallContext calls;
     private final CompletableFuture<Watch> ready = new CompletableFuture<>();
 
     /// Guards all fields below.
@@ -41,7 +41,7 @@ public final class Watch implements AutoCloseable {
     /// @param isLastOfAnswer true if taking this item lets the node send another response
     private record Item(long revision, @Nullable WatchBatch batch, boolean isLastOfAnswer) {}
 
-    private Watch(Calls calls, KeyRange range, WatchOptions options) {
+    private Watch(CallContext calls, KeyRange range, WatchOptions options) {
         this.calls = calls;
         stream =
                 new ResumingWatch(
@@ -53,7 +53,7 @@ public final class Watch implements AutoCloseable {
     }
 
     /// Starts a watch. The future completes once a node has created it.
-    static CompletableFuture<Watch> start(Calls calls, KeyRange range, WatchOptions options) {
+    static CompletableFuture<Watch> start(CallContext calls, KeyRange range, WatchOptions options) {
         var watch = new Watch(calls, range, options);
         watch.stream.start();
         calls.cluster().schedule(watch::giveUp, Mainstay.nanos(calls.timeout()), watch::giveUp);
@@ -127,7 +127,7 @@ public final class Watch implements AutoCloseable {
 
         @Override
         public void failed(CallFailure fault) {
-            end(Faults.of(fault));
+            end(Exceptions.of(fault));
         }
 
         private void end(MainstayException why) {
@@ -145,7 +145,7 @@ public final class Watch implements AutoCloseable {
     private void moveTo(long revision) {
         if (revision > token) {
             token = revision;
-            calls.saw(revision);
+            calls.observeRevision(revision);
         }
     }
 

@@ -62,7 +62,7 @@ class LeasesTest {
         var lease = database.leases().grant(Duration.ofSeconds(10));
         var lock = database.lockAsync("job", lease, Duration.ofSeconds(Long.MAX_VALUE));
 
-        assertThat(Pending.await(lock)).isPresent();
+        assertThat(CallFuture.await(lock)).isPresent();
     }
 
     @Test
@@ -155,7 +155,7 @@ class LeasesTest {
         assertThat(database.lock("job", two, Duration.ofMillis(50))).isEmpty();
         var waiting = database.lockAsync("job", two, Duration.ofSeconds(5));
         first.close();
-        var second = Pending.await(waiting).orElseThrow();
+        var second = CallFuture.await(waiting).orElseThrow();
 
         assertThat(second.token()).isGreaterThan(first.token());
         assertThat(second.isHeld()).isTrue();
@@ -170,7 +170,7 @@ class LeasesTest {
         var waiting = database.lockAsync("job", shared, Duration.ofSeconds(5));
         first.close();
 
-        assertThat(Pending.await(waiting).orElseThrow().token()).isGreaterThan(first.token());
+        assertThat(CallFuture.await(waiting).orElseThrow().token()).isGreaterThan(first.token());
     }
 
     @Test
@@ -252,7 +252,7 @@ class LeasesTest {
 
         first.close();
 
-        assertThat(Pending.await(waiting)).isPresent();
+        assertThat(CallFuture.await(waiting)).isPresent();
     }
 
     private long watchCount() {

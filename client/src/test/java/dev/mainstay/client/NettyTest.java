@@ -119,7 +119,7 @@ class NettyTest {
             Await.until("the put is sent", () -> commits.get() == 1);
             server.shutdownNow();
 
-            assertThatThrownBy(() -> Pending.await(put))
+            assertThatThrownBy(() -> CallFuture.await(put))
                     .isInstanceOf(OutcomeUnknownException.class);
         }
     }
@@ -135,7 +135,7 @@ class NettyTest {
             first.shutdownNow().awaitTermination();
             var second = serve(port);
 
-            assertThat(Pending.await(put).revision()).isEqualTo(5);
+            assertThat(CallFuture.await(put).revision()).isEqualTo(5);
             second.shutdownNow();
         }
     }

@@ -186,7 +186,7 @@ class WritesTest {
         var first = database.transactionAsync(sale);
         assertThatThrownBy(() -> hurried.transaction(sale))
                 .isInstanceOf(OutcomeUnknownException.class);
-        assertThatThrownBy(() -> Pending.await(first)).isInstanceOf(NoLeaderException.class);
+        assertThatThrownBy(() -> CallFuture.await(first)).isInstanceOf(NoLeaderException.class);
 
         assertThatThrownBy(() -> hurried.transaction(sale))
                 .isInstanceOf(OutcomeUnknownException.class);
@@ -297,7 +297,7 @@ class WritesTest {
 
         cluster.node(FakeCluster.B).start();
 
-        assertThat(Pending.await(put).node()).isEqualTo(FakeCluster.B);
+        assertThat(CallFuture.await(put).node()).isEqualTo(FakeCluster.B);
     }
 
     @Test
@@ -322,7 +322,7 @@ class WritesTest {
         database.close();
 
         Await.until("the put ends", put::isCompletedExceptionally);
-        assertThatThrownBy(() -> Pending.await(put)).isInstanceOf(OutcomeUnknownException.class);
+        assertThatThrownBy(() -> CallFuture.await(put)).isInstanceOf(OutcomeUnknownException.class);
     }
 
     @Test

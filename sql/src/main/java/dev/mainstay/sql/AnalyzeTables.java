@@ -75,7 +75,7 @@ final class AnalyzeTables {
                                 .formatted(
                                         statement.isVacuumcmd() ? "vacuum" : "analyze",
                                         table.name());
-                work.env().tell(Notice.warning(SqlState.LOCK_NOT_AVAILABLE, message));
+                work.env().sendNotice(Notice.warning(SqlState.LOCK_NOT_AVAILABLE, message));
             }
         }
         tables.retainAll(locked);
@@ -180,7 +180,9 @@ final class AnalyzeTables {
     }
 
     private void skip(String name, String why) {
-        work.env().tell(Notice.warning(SqlState.WARNING, "skipping \"" + name + "\" --- " + why));
+        work.env()
+                .sendNotice(
+                        Notice.warning(SqlState.WARNING, "skipping \"" + name + "\" --- " + why));
     }
 
     private static void checkColumns(Relation relation, List<String> columns) {

@@ -134,7 +134,7 @@ final class StrictReadExemptions {
                 part -> {
                     var type = catalog.type(part.type());
                     boolean isUsersType =
-                            Integer.compareUnsigned(part.type(), Oids.FIRST_OF_USERS) >= 0;
+                            Integer.compareUnsigned(part.type(), Oids.FIRST_USER_OID) >= 0;
                     return (isUsersType && (type == null || type.kind() != TypeKind.ENUM))
                             || part instanceof Expr.SubLink
                             || (part instanceof Expr.FunctionCall call

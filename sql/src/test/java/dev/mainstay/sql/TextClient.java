@@ -62,7 +62,7 @@ final class TextClient implements SessionClient {
     public void suspend() {}
 
     @Override
-    public void tell(Notice notice) {}
+    public void sendNotice(Notice notice) {}
 
     @Override
     public void terminate() {}

@@ -34,7 +34,7 @@ public enum AttemptOutcome {
                 }
                 yield text.endsWith("not leader") ? LEADERLESS : FINAL;
             }
-            case UNAUTHENTICATED -> status.equals(Authentication.AGAIN) ? REFUSED : FINAL;
+            case UNAUTHENTICATED -> status.equals(Authentication.TOKEN_REJECTED) ? REFUSED : FINAL;
             default -> FINAL;
         };
     }

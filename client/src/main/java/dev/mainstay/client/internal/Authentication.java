@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class Authentication implements ClientInterceptor {
 
     /// The status of a call that was not executed and should be retried with a new token.
-    static final Status AGAIN = Status.UNAUTHENTICATED.withDescription("signs on anew");
+    static final Status TOKEN_REJECTED = Status.UNAUTHENTICATED.withDescription("signs on anew");
 
     private static final Metadata.Key<String> TOKEN =
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -51,7 +51,7 @@ public final class Authentication implements ClientInterceptor {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(
             MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-        var signed = options.withCallCredentials(new Ticket(next));
+        var signed = options.withCallCredentials(new TokenCredentials(next));
         return new SimpleForwardingClientCall<>(next.newCall(method, signed)) {
 
             @Override
@@ -73,7 +73,7 @@ public final class Authentication implements ClientInterceptor {
             var text = String.valueOf(status.getDescription());
             if (text.endsWith("invalid auth token") || text.endsWith("user name is empty")) {
                 forget();
-                super.onClose(AGAIN, trailers);
+                super.onClose(TOKEN_REJECTED, trailers);
             } else {
                 super.onClose(status, trailers);
             }
@@ -85,11 +85,11 @@ public final class Authentication implements ClientInterceptor {
     }
 
     /// Supplies the token for calls on one channel, and logs in first if necessary.
-    private final class Ticket extends CallCredentials {
+    private final class TokenCredentials extends CallCredentials {
 
         private final Channel channel;
 
-        Ticket(Channel channel) {
+        TokenCredentials(Channel channel) {
             this.channel = channel;
         }
 
@@ -109,7 +109,7 @@ public final class Authentication implements ClientInterceptor {
             if (known != null) {
                 applier.apply(headers(known));
             } else if (isFirst) {
-                ask(channel);
+                logIn(channel);
             }
         }
     }
@@ -122,7 +122,7 @@ public final class Authentication implements ClientInterceptor {
         return headers;
     }
 
-    private void ask(Channel channel) {
+    private void logIn(Channel channel) {
         var options = CallOptions.DEFAULT.withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
         ClientCalls.asyncUnaryCall(
                 channel.newCall(AuthGrpc.getAuthenticateMethod(), options),

@@ -38,7 +38,7 @@ public record CallFailure(
     }
 
     /// Returns a copy that is marked as not executed, for a call that changes nothing.
-    public CallFailure ofAReading() {
+    public CallFailure ofRead() {
         return with(false);
     }
 

@@ -36,7 +36,7 @@ public final class ClusterConnection {
     private final UnsentIds unsentIds = new UnsentIds();
 
     /// The pending timers. The thread that removes a timer from the set runs it.
-    private final Set<Appointment> appointments = ConcurrentHashMap.newKeySet();
+    private final Set<DelayedTask> delayedTasks = ConcurrentHashMap.newKeySet();
 
     // Set once by close; calls that start later fail at once.
     private volatile boolean isClosed;
@@ -111,39 +111,38 @@ public final class ClusterConnection {
 
     /// Runs `work` on the event loop after a delay, or `otherwise` if the client is closed first.
     public void schedule(Runnable work, long delayNanos, Runnable otherwise) {
-        var appointment = new Appointment(work, otherwise);
-        appointments.add(appointment);
+        var task = new DelayedTask(work, otherwise);
+        delayedTasks.add(task);
         try {
-            var unused =
-                    transport.eventLoop().schedule(appointment, delayNanos, TimeUnit.NANOSECONDS);
+            var unused = transport.eventLoop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException ignored) {
-            appointment.callOff();
+            task.cancel();
         }
         if (isClosed) {
-            appointment.callOff();
+            task.cancel();
         }
     }
 
     /// A delayed task, with a fallback that runs if the client is closed first.
-    private final class Appointment implements Runnable {
+    private final class DelayedTask implements Runnable {
 
         private final Runnable work;
         private final Runnable otherwise;
 
-        Appointment(Runnable work, Runnable otherwise) {
+        DelayedTask(Runnable work, Runnable otherwise) {
             this.work = work;
             this.otherwise = otherwise;
         }
 
         @Override
         public void run() {
-            if (appointments.remove(this)) {
+            if (delayedTasks.remove(this)) {
                 work.run();
             }
         }
 
-        void callOff() {
-            if (appointments.remove(this)) {
+        void cancel() {
+            if (delayedTasks.remove(this)) {
                 otherwise.run();
             }
         }
@@ -160,7 +159,7 @@ public final class ClusterConnection {
     public void close() {
         isClosed = true;
         router.close();
-        List.copyOf(appointments).forEach(Appointment::callOff);
+        List.copyOf(delayedTasks).forEach(DelayedTask::cancel);
         transport.close();
     }
 }

@@ -39,7 +39,8 @@ public final class NettyTransport implements Transport {
                     NioIoHandler.newFactory());
 
     private final ChannelCredentials credentials;
-    private final List<ClientInterceptor> interceptors = new ArrayList<>(List.of(new OfNobody()));
+    private final List<ClientInterceptor> interceptors =
+            new ArrayList<>(List.of(new RootContextInterceptor()));
 
     public NettyTransport() {
         this(InsecureChannelCredentials.create(), null);
@@ -77,7 +78,7 @@ public final class NettyTransport implements Transport {
     /// Detaches calls from the caller's gRPC context. If the application is itself serving a gRPC
     /// call, our call would inherit that call's cancellation and deadline, which would look like a
     /// node failure.
-    private static final class OfNobody implements ClientInterceptor {
+    private static final class RootContextInterceptor implements ClientInterceptor {
 
         @Override
         public <Q, A> ClientCall<Q, A> interceptCall(

@@ -21,7 +21,7 @@ public final class NodeConnection {
     private final Transport transport;
 
     /// Guards the creation of channels, and `isClosed`.
-    private final Object making = new Object();
+    private final Object channelLock = new Object();
 
     /// @param lastWake when the channel's connect backoff was last reset
     private record Link(ManagedChannel channel, AtomicLong lastWake) {}
@@ -48,7 +48,7 @@ public final class NodeConnection {
     Channel calls() {
         var made = calls;
         if (made == null) {
-            synchronized (making) {
+            synchronized (channelLock) {
                 made = calls;
                 if (made == null) {
                     made = open();
@@ -62,7 +62,7 @@ public final class NodeConnection {
     public Channel streams() {
         var made = streams;
         if (made == null) {
-            synchronized (making) {
+            synchronized (channelLock) {
                 made = streams;
                 if (made == null) {
                     made = open();
@@ -120,7 +120,7 @@ public final class NodeConnection {
     }
 
     void close() {
-        synchronized (making) {
+        synchronized (channelLock) {
             isClosed = true;
             for (var link : new Link[] {calls, streams}) {
                 if (link != null) {

@@ -82,7 +82,7 @@ public final class ResumingWatch {
     private int foreign;
 
     private @Nullable NodeConnection last;
-    private @Nullable Line line;
+    private @Nullable WatchStream stream;
 
     /// @param template the request without its start revision
     /// @param start the first revision to deliver; 0 starts after the current one
@@ -107,8 +107,8 @@ public final class ResumingWatch {
             }
             var node = pin == null ? cluster.router().choose(Route.HOME, last) : pin;
             last = node;
-            var started = new Line(node);
-            line = started;
+            var started = new WatchStream(node);
+            stream = started;
             // One extra response confirms that the watch was created.
             started.open(next, ANSWERS_AHEAD - undrained + 1);
             cluster.schedule(started::giveUpUnlessCreated, cluster.attemptTimeoutNanos(), () -> {});
@@ -119,16 +119,16 @@ public final class ResumingWatch {
     public void drained() {
         synchronized (lock) {
             undrained--;
-            if (line != null) {
-                line.call.request(1);
+            if (stream != null) {
+                stream.call.request(1);
             }
         }
     }
 
     public void requestProgress() {
         synchronized (lock) {
-            if (!isOver && line != null && line.isLineCreated) {
-                line.call.sendMessage(
+            if (!isOver && stream != null && stream.isStreamCreated) {
+                stream.call.sendMessage(
                         WatchRequest.newBuilder()
                                 .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                                 .build());
@@ -139,20 +139,20 @@ public final class ResumingWatch {
     public void cancel() {
         synchronized (lock) {
             isOver = true;
-            if (line != null) {
-                line.call.cancel("cancelled", null);
+            if (stream != null) {
+                stream.call.cancel("cancelled", null);
             }
         }
     }
 
     /// One gRPC stream.
-    private final class Line extends ClientCall.Listener<WatchResponse> {
+    private final class WatchStream extends ClientCall.Listener<WatchResponse> {
 
         private final NodeConnection node;
         private final ClientCall<WatchRequest, WatchResponse> call;
-        private boolean isLineCreated;
+        private boolean isStreamCreated;
 
-        Line(NodeConnection node) {
+        WatchStream(NodeConnection node) {
             this.node = node;
             call = node.streams().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
         }
@@ -175,7 +175,7 @@ public final class ResumingWatch {
         @Override
         public void onMessage(WatchResponse answer) {
             synchronized (lock) {
-                if (isOver || line != this) {
+                if (isOver || stream != this) {
                     return;
                 }
                 if (answer.getCreated() && !answer.getCanceled()) {
@@ -192,9 +192,9 @@ public final class ResumingWatch {
         }
 
         private void created(long revision) {
-            isLineCreated = true;
+            isStreamCreated = true;
             failures = 0;
-            cluster.revisions().saw(revision);
+            cluster.revisions().observe(revision);
             node.succeeded();
             if (next == 0) {
                 // Fixes the start revision, so that the next stream begins here if this one breaks.
@@ -251,7 +251,7 @@ public final class ResumingWatch {
                 sink.compacted(compact, reason);
             } else if (isBehind || reason.isEmpty() || reason.contains("no leader")) {
                 // The request was not at fault. Ending this stream starts the next one.
-                isLineCreated = false;
+                isStreamCreated = false;
                 call.cancel("cancelled by the node", null);
             } else {
                 end();
@@ -267,19 +267,19 @@ public final class ResumingWatch {
             call.cancel("over", null);
         }
 
-        private CallFailure fault(Status status, AttemptOutcome judgement) {
+        private CallFailure fault(Status status, AttemptOutcome outcome) {
             return new CallFailure(
                     status,
-                    judgement == AttemptOutcome.FINAL,
+                    outcome == AttemptOutcome.FINAL,
                     false,
-                    judgement == AttemptOutcome.LEADERLESS,
+                    outcome == AttemptOutcome.LEADERLESS,
                     failures + 1,
                     node);
         }
 
         void giveUpUnlessCreated() {
             synchronized (lock) {
-                if (line == this && !isLineCreated) {
+                if (stream == this && !isStreamCreated) {
                     call.cancel("not created in time", null);
                 }
             }
@@ -288,20 +288,20 @@ public final class ResumingWatch {
         @Override
         public void onClose(Status status, Metadata trailers) {
             synchronized (lock) {
-                if (isOver || line != this) {
+                if (isOver || stream != this) {
                     return;
                 }
-                line = null;
+                stream = null;
                 boolean sent = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) != null;
-                var judgement = AttemptOutcome.of(status, sent);
+                var outcome = AttemptOutcome.of(status, sent);
                 foreign = AttemptOutcome.isOfAnotherCluster(status) ? foreign + 1 : 0;
-                boolean isFinal = judgement == AttemptOutcome.FINAL && !status.isOk();
+                boolean isFinal = outcome == AttemptOutcome.FINAL && !status.isOk();
                 if (isFinal || foreign == FOREIGN_MAX) {
                     isOver = true;
                     sink.failed(fault(status, AttemptOutcome.FINAL));
                     return;
                 }
-                if (judgement != AttemptOutcome.LEADERLESS) {
+                if (outcome != AttemptOutcome.LEADERLESS) {
                     node.failed();
                     cluster.router().failed(node);
                 } else {
@@ -311,7 +311,7 @@ public final class ResumingWatch {
                 long bound = PAUSE_MIN_NANOS << Math.min(failures, PAUSE_DOUBLINGS_MAX);
                 long pause = ThreadLocalRandom.current().nextLong(bound / 2, bound + 1);
                 cluster.schedule(
-                        ResumingWatch.this::start, pause, () -> closed(fault(status, judgement)));
+                        ResumingWatch.this::start, pause, () -> closed(fault(status, outcome)));
             }
         }
     }

@@ -70,8 +70,8 @@ public final class Router {
     }
 
     void start() {
-        ask();
-        cluster.repeat(this::ask, ROUND_PERIOD_SECONDS);
+        discover();
+        cluster.repeat(this::discover, ROUND_PERIOD_SECONDS);
     }
 
     /// Returns the headers for a request. The object is new each time, because gRPC adds to it.
@@ -138,20 +138,20 @@ public final class Router {
         if (node == home) {
             home = another(candidates, node, System.nanoTime());
         }
-        ask();
+        discover();
     }
 
     /// Records that a node knows no leader.
     public void leaderless() {
         leader = null;
-        ask();
+        discover();
     }
 
     public boolean knowsLeader() {
         return leader != null;
     }
 
-    private void ask() {
+    private void discover() {
         if (asking.compareAndSet(false, true)) {
             var order = new ArrayList<>(candidates);
             int turn = ThreadLocalRandom.current().nextInt(order.size());
@@ -164,17 +164,17 @@ public final class Router {
                 order.remove(first);
                 order.add(0, first);
             }
-            new Round(order).askNext();
+            new DiscoveryRound(order).askNext();
         }
     }
 
     /// One discovery round: asks the nodes in turn until one knows the leader.
-    private final class Round implements Receiver<MembersResponse> {
+    private final class DiscoveryRound implements Receiver<MembersResponse> {
 
         private final List<NodeConnection> order;
         private int next;
 
-        Round(List<NodeConnection> order) {
+        DiscoveryRound(List<NodeConnection> order) {
             this.order = order;
         }
 

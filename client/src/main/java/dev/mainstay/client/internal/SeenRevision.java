@@ -20,7 +20,7 @@ public final class SeenRevision {
     // write it.
     private volatile long seenAt = System.nanoTime() - CURRENT_NANOS;
 
-    public void saw(long revision) {
+    public void observe(long revision) {
         if (revision > newest.get()) {
             newest.accumulateAndGet(revision, Math::max);
         }

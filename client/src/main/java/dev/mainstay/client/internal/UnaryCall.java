@@ -75,7 +75,7 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
         } catch (RuntimeException e) {
             // For example an invalid address. Another node may have a valid one.
             var status = Status.UNAVAILABLE.withDescription("cannot be sent: " + e).withCause(e);
-            judge(status, false, begun(node));
+            handleFailure(status, false, begun(node));
         }
     }
 
@@ -91,7 +91,7 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
         node = target;
         attempts++;
         boolean isOnlyHope = pin != null || method.isPatient();
-        long patience = isOnlyHope ? remaining : Math.min(remaining, usualPatience());
+        long patience = isOnlyHope ? remaining : Math.min(remaining, attemptTimeoutNanos());
         var options = CallOptions.DEFAULT.withDeadlineAfter(patience, TimeUnit.NANOSECONDS);
         var call = target.calls().newCall(method.descriptor(), options);
         attempt = call;
@@ -109,7 +109,7 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
 
     /// Returns the attempt's timeout. It doubles after repeated timeouts, because some responses do
     /// take long.
-    private long usualPatience() {
+    private long attemptTimeoutNanos() {
         long usual = cluster.attemptTimeoutNanos();
         int doublings = (int) Math.max(0, Math.min(slowAttempts - 2L, DOUBLINGS_MAX));
         return usual > Long.MAX_VALUE >> doublings ? Long.MAX_VALUE : usual << doublings;
@@ -159,20 +159,23 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
         }
         answer = null;
         boolean sent = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) != null;
-        judge(status.isOk() ? Status.INTERNAL.withDescription("no answer") : status, sent, target);
+        handleFailure(
+                status.isOk() ? Status.INTERNAL.withDescription("no answer") : status,
+                sent,
+                target);
     }
 
-    private void judge(Status status, boolean sent, NodeConnection target) {
-        var judgement = AttemptOutcome.of(status, sent);
+    private void handleFailure(Status status, boolean sent, NodeConnection target) {
+        var outcome = AttemptOutcome.of(status, sent);
         slowAttempts += status.getCode() == Status.Code.DEADLINE_EXCEEDED ? 1 : 0;
         // An attempt that the call's deadline cut off is less informative than the previous one,
         // whose status is kept.
         boolean isCutOff = deadline - System.nanoTime() <= 0 && attempts > 1;
         if (!isCutOff || status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
             lastStatus = status;
-            leaderMissing = judgement == AttemptOutcome.LEADERLESS;
+            leaderMissing = outcome == AttemptOutcome.LEADERLESS;
         }
-        switch (judgement) {
+        switch (outcome) {
             case FINAL -> target.succeeded();
             case LEADERLESS -> cluster.router().leaderless();
             case REFUSED, UNKNOWN -> {
@@ -182,24 +185,24 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
                 }
             }
         }
-        if (judgement == AttemptOutcome.UNKNOWN && !maybeExecuted) {
+        if (outcome == AttemptOutcome.UNKNOWN && !maybeExecuted) {
             maybeExecuted = true;
             message = method.repeated().apply(message);
         }
-        if (mayRepeat(judgement)) {
+        if (mayRepeat(outcome)) {
             pauseAndRepeat();
         } else {
-            receiver.failed(fault(judgement == AttemptOutcome.FINAL));
+            receiver.failed(fault(outcome == AttemptOutcome.FINAL));
         }
     }
 
-    private boolean mayRepeat(AttemptOutcome judgement) {
-        if (judgement == AttemptOutcome.FINAL || isCancelled) {
+    private boolean mayRepeat(AttemptOutcome outcome) {
+        if (outcome == AttemptOutcome.FINAL || isCancelled) {
             return false;
         }
         return switch (method.repeat()) {
             case ALWAYS -> true;
-            case IF_REFUSED -> judgement != AttemptOutcome.UNKNOWN;
+            case IF_REFUSED -> outcome != AttemptOutcome.UNKNOWN;
             case NEVER -> false;
         };
     }

@@ -137,7 +137,7 @@ final class PgClient implements SessionClient {
     }
 
     @Override
-    public void tell(Notice notice) {
+    public void sendNotice(Notice notice) {
         if (session == null || !isWanted(notice, session.settings())) {
             return;
         }

@@ -27,7 +27,7 @@ final class DiscardingClient implements SessionClient {
     public void suspend() {}
 
     @Override
-    public void tell(Notice notice) {}
+    public void sendNotice(Notice notice) {}
 
     @Override
     public void terminate() {}

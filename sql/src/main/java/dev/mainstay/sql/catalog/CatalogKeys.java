@@ -24,7 +24,7 @@ public final class CatalogKeys {
     public static final Key MESSAGES = Key.copyOf(Keyspace.CATALOG, CatalogPrefix.NOTIFICATIONS);
 
     /// Smaller oids belong to built-in objects.
-    public static final int FIRST_OID = Oids.FIRST_OF_USERS;
+    public static final int FIRST_OID = Oids.FIRST_USER_OID;
 
     static final Key OBJECTS = Key.copyOf(Keyspace.CATALOG, CatalogPrefix.FIRST_OBJECT);
     static final Key OBJECTS_END =

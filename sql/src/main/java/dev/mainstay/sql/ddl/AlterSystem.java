@@ -98,7 +98,7 @@ final class AlterSystem {
         switch (setting.context()) {
             case USER, SUPERUSER -> {}
             case SIGHUP -> {
-                if (!SettingList.OF_CLUSTER.contains(setting.name())
+                if (!SettingList.CLUSTER_WIDE.contains(setting.name())
                         && !setting.name().startsWith("ha.")) {
                     throw SqlException.unsupported("ALTER SYSTEM SET " + setting.name());
                 }

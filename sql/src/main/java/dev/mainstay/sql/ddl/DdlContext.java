@@ -7,7 +7,7 @@ import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Transaction;
 
 /// The inputs of a DDL statement. The transaction has already begun the statement; notices go to
-/// [Env#tell].
+/// [Env#sendNotice].
 public record DdlContext(
         Database database,
         Transaction transaction,

@@ -131,7 +131,7 @@ final class DdlStatement {
     }
 
     void sendNotices() {
-        notices.forEach(context.env()::tell);
+        notices.forEach(context.env()::sendNotice);
         notices.clear();
     }
 

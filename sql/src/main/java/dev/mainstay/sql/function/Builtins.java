@@ -17,7 +17,7 @@ public final class Builtins {
 
     private final Map<String, Fn> functions = new HashMap<>();
     private final Map<Integer, Aggregate> aggregates = new HashMap<>();
-    private final Map<Integer, Aggregate> simpleAggregates = new HashMap<>();
+    private final Map<Integer, Aggregate> fallbackAggregates = new HashMap<>();
 
     private Builtins() {}
 
@@ -44,7 +44,7 @@ public final class Builtins {
 
     public static @Nullable Aggregate aggregate(int oid) {
         var aggregate = ALL.aggregates.get(oid);
-        return aggregate == null ? ALL.simpleAggregates.get(oid) : aggregate;
+        return aggregate == null ? ALL.fallbackAggregates.get(oid) : aggregate;
     }
 
     public Builtins zero(String source, Fn.Zero function) {
@@ -75,8 +75,8 @@ public final class Builtins {
     }
 
     /// Registers a fallback, which is used only if no other aggregate is registered for the oid.
-    public Builtins simpleAggregate(int oid, Aggregate aggregate) {
-        simpleAggregates.put(oid, aggregate);
+    public Builtins fallbackAggregate(int oid, Aggregate aggregate) {
+        fallbackAggregates.put(oid, aggregate);
         return this;
     }
 

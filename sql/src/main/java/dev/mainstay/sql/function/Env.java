@@ -22,7 +22,7 @@ public interface Env {
 
     /// Makes [#catalog] return `changed` until the statement ends. DDL needs this, because no read
     /// view contains its changes yet.
-    default void show(CatalogView changed) {}
+    default void overrideCatalog(CatalogView changed) {}
 
     /// Returns a uniform random number in [0, 1), from the generator that `setseed` seeds.
     double random();
@@ -50,7 +50,7 @@ public interface Env {
     TriggerCalls triggers();
 
     /// Sends the client a notice, such as `NOTICE: table "t" does not exist, skipping`.
-    default void tell(Notice notice) {}
+    default void sendNotice(Notice notice) {}
 
     /// Throws 57014 if the statement has been cancelled. Long-running functions call this.
     void checkCancelled();

@@ -25,7 +25,7 @@ final class NameFunctions {
         builtins.two("format_type", (call, a, b) -> a == null ? null : type(call, int8(a), b))
                 .one("oidvectortypes", (call, a) -> types(call, array(a)))
                 .one("text_regclass", (call, a) -> read(call, Oids.REGCLASS, text(a)))
-                .two("parse_ident", (_, a, b) -> new NameParts(text(a), bool(b)).read());
+                .two("parse_ident", (_, a, b) -> new IdentifierSplitter(text(a), bool(b)).read());
         find(builtins, "to_regclass", Oids.REGCLASS);
         find(builtins, "to_regtype", Oids.REGTYPE);
         find(builtins, "to_regproc", Oids.REGPROC);

@@ -20,7 +20,7 @@ public final class ProcedureCatalog {
 
     private ProcedureCatalog() {}
 
-    private static final class Made {
+    private static final class Cache {
         final Map<Integer, Procedure> procedures = new ConcurrentHashMap<>();
     }
 
@@ -50,8 +50,8 @@ public final class ProcedureCatalog {
     }
 
     public static Procedure procedure(CatalogView catalog, Routine routine) {
-        var made = (Made) catalog.derived().computeIfAbsent(DERIVED, _ -> new Made());
-        return made.procedures.computeIfAbsent(
+        var cache = (Cache) catalog.derived().computeIfAbsent(DERIVED, _ -> new Cache());
+        return cache.procedures.computeIfAbsent(
                 routine.oid(), _ -> procedure(routine, element(catalog, routine)));
     }
 

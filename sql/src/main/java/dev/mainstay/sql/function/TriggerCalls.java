@@ -22,10 +22,10 @@ public interface TriggerCalls {
             TriggerEvent event,
             @Nullable PgRecord before,
             @Nullable PgRecord now,
-            @Nullable Changes changes);
+            @Nullable TransitionTables changes);
 
     /// The transition tables: all rows that a statement changed, as arrays.
-    interface Changes {
+    interface TransitionTables {
 
         PgArray before();
 

@@ -29,8 +29,8 @@ record ValueHash(@Nullable Long seed) {
 
     long of(PgType type, Object value) {
         return switch (type.oid()) {
-            case Oids.BOOL -> number((boolean) value ? 1 : 0);
-            case Oids.INTERNAL_CHAR -> number(internalChar((String) value));
+            case Oids.BOOL -> int4((boolean) value ? 1 : 0);
+            case Oids.INTERNAL_CHAR -> int4(internalChar((String) value));
             case Oids.BPCHAR -> text(Texts.trimBlanks((String) value));
             case Oids.OIDVECTOR -> oids((PgArray) value);
             case Oids.TID -> tid((long) value);
@@ -41,21 +41,21 @@ record ValueHash(@Nullable Long seed) {
 
     private long ofValue(PgType type, Object value) {
         return switch (value) {
-            case Short number -> number(number);
-            case Integer number -> number(number);
-            case Long number -> type.length() == 4 ? number((int) (long) number) : big(number);
+            case Short number -> int4(number);
+            case Integer number -> int4(number);
+            case Long number -> type.length() == 4 ? int4((int) (long) number) : int8(number);
             case Float number -> real(number);
             case Double number -> real(number);
             case Numeric number -> numeric(number);
             case String text -> text(text);
             case Bytes bytes -> bytes(bytes.bytes());
             case UUID uuid -> bytes(type.codec().encode(uuid));
-            case EnumValue label -> number(label.oid());
+            case EnumValue label -> int4(label.oid());
             case Inet inet -> inet(inet);
             case PgArray array -> array(array);
             case PgRecord row -> row(row.withoutDropped());
-            case TimeTz time -> big(time.micros()) ^ number(time.secondsWest());
-            case Interval interval -> big(length(interval));
+            case TimeTz time -> int8(time.micros()) ^ int4(time.secondsWest());
+            case Interval interval -> int8(length(interval));
             case Json json when seed == null -> JsonHash.of(json);
             default ->
                     throw new SqlException(
@@ -72,14 +72,14 @@ record ValueHash(@Nullable Long seed) {
     }
 
     private long bytes(byte[] bytes) {
-        return cut(Lookup3.hash(bytes, seed == null ? 0 : seed));
+        return truncate(Lookup3.hash(bytes, seed == null ? 0 : seed));
     }
 
-    private long number(int value) {
-        return cut(Lookup3.hash(value, seed == null ? 0 : seed));
+    private long int4(int value) {
+        return truncate(Lookup3.hash(value, seed == null ? 0 : seed));
     }
 
-    private long cut(long hash) {
+    private long truncate(long hash) {
         return seed == null ? (int) hash : hash;
     }
 
@@ -92,10 +92,10 @@ record ValueHash(@Nullable Long seed) {
     }
 
     /// Hashes an int8 so that it agrees with an int4 of the same value.
-    private long big(long value) {
+    private long int8(long value) {
         int low = (int) value;
         int high = (int) (value >> 32);
-        return number(low ^ (value >= 0 ? high : ~high));
+        return int4(low ^ (value >= 0 ? high : ~high));
     }
 
     private long real(double value) {
@@ -160,7 +160,7 @@ record ValueHash(@Nullable Long seed) {
         for (var element : array.elements()) {
             hash = 31 * hash + (element == null ? 0 : of(array.elementType(), element));
         }
-        return cut(hash);
+        return truncate(hash);
     }
 
     private long row(PgRecord row) {
@@ -169,6 +169,6 @@ record ValueHash(@Nullable Long seed) {
             var field = row.fields()[i];
             hash = 31 * hash + (field == null ? 0 : of(row.types().get(i), field));
         }
-        return cut(hash);
+        return truncate(hash);
     }
 }

@@ -14,8 +14,8 @@
 /// - Calling convention: [Fn], [Aggregate], [CallSite], [RowColumn], [Env], [StrictArguments],
 ///   [RoutineCalls], [TriggerCalls].
 /// - Functions for all types: [CodecFunctions], [ComparisonFunctions], [GeneralFunctions],
-///   [NameFunctions] with [NameParts], and [HashFunctions] with [ValueHash], [JsonHash] and
-///   [Lookup3].
+///   [NameFunctions] with [IdentifierSplitter], and [HashFunctions] with [ValueHash], [JsonHash]
+///   and [Lookup3].
 @NullMarked
 package dev.mainstay.sql.function;
 

@@ -58,7 +58,7 @@ final class SystemTableEstimates {
     private SystemTableEstimates() {}
 
     static boolean isComputed(Relation relation) {
-        return (relation.oid() < Oids.FIRST_OF_USERS && relation.storage() == 0)
+        return (relation.oid() < Oids.FIRST_USER_OID && relation.storage() == 0)
                 || relation.kind() == RelationKind.SEQUENCE;
     }
 
@@ -81,7 +81,7 @@ final class SystemTableEstimates {
     }
 
     static boolean isKey(Relation relation, int attribute) {
-        return relation.oid() < Oids.FIRST_OF_USERS
+        return relation.oid() < Oids.FIRST_USER_OID
                 && attribute > 0
                 && relation.column(attribute).name().equals("oid");
     }

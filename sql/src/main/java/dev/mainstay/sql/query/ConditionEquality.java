@@ -32,8 +32,8 @@ public final class ConditionEquality {
             case Expr.OperatorCall call ->
                     call.type() == Oids.BOOL
                             && call.kind() != OperatorForm.NULLIF
-                            && call.operator() < Oids.FIRST_OF_USERS;
-            case Expr.ScalarArrayCall call -> call.operator() < Oids.FIRST_OF_USERS;
+                            && call.operator() < Oids.FIRST_USER_OID;
+            case Expr.ScalarArrayCall call -> call.operator() < Oids.FIRST_USER_OID;
             default -> false;
         };
     }

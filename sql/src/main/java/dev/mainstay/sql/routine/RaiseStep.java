@@ -54,7 +54,7 @@ final class RaiseStep extends RoutineStep {
             throw error;
         }
         var told = error.withWhere(frame.host.calls().context());
-        frame.host.env().tell(new Notice(Notice.Severity.valueOf(level), told));
+        frame.host.env().sendNotice(new Notice(Notice.Severity.valueOf(level), told));
         return ControlFlow.NEXT;
     }
 

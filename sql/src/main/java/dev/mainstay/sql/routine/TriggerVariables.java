@@ -4,7 +4,7 @@ import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Trigger;
-import dev.mainstay.sql.function.TriggerCalls.Changes;
+import dev.mainstay.sql.function.TriggerCalls.TransitionTables;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;

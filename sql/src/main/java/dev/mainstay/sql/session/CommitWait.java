@@ -104,7 +104,7 @@ final class CommitWait {
     }
 
     private void warn(String message) {
-        context.client.tell(
+        context.client.sendNotice(
                 new Notice(
                         Notice.Severity.WARNING,
                         new SqlException(SqlState.WARNING, message)

@@ -38,9 +38,9 @@ final class InitialSettings {
             SessionSettings settings, Map<String, String> values, SessionClient client) {
         values.forEach((name, value) -> {
             try {
-                settings.restore(name, value);
+                settings.setDefaultUnchecked(name, value);
             } catch (SqlException e) {
-                client.tell(Notice.warning(e.state(), String.valueOf(e.getMessage())));
+                client.sendNotice(Notice.warning(e.state(), String.valueOf(e.getMessage())));
             }
         });
     }

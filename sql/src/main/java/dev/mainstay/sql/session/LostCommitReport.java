@@ -29,7 +29,7 @@ final class LostCommitReport {
                 throw told(SqlState.ADMIN_SHUTDOWN, lost);
             }
             default ->
-                    context.client.tell(
+                    context.client.sendNotice(
                             new Notice(Notice.Severity.WARNING, told(SqlState.WARNING, lost)));
         }
     }

@@ -57,13 +57,14 @@ public final class Session implements AutoCloseable {
         try {
             context.state.checkRole(catalog, context.settings.get("role"));
         } catch (SqlException e) {
-            context.settings.restore("role", "none");
+            context.settings.setDefaultUnchecked("role", "none");
             context.warn(e.state(), String.valueOf(e.getMessage()));
         }
         said.forEach(context.settings::setDefault);
         context.state.checkRole(catalog, context.settings.get("role"));
         if (context.login.serverPort() != 0) {
-            context.settings.restore("port", Integer.toString(context.login.serverPort()));
+            context.settings.setDefaultUnchecked(
+                    "port", Integer.toString(context.login.serverPort()));
         }
     }
 
@@ -120,7 +121,8 @@ public final class Session implements AutoCloseable {
         context.lost.give();
         context.portals.remove("");
         context.statements.remove("");
-        var sources = context.supervision.timed(() -> context.engine().parse(text, client::tell));
+        var sources =
+                context.supervision.timed(() -> context.engine().parse(text, client::sendNotice));
         if (sources.isEmpty()) {
             client.completeEmpty();
         }
@@ -148,7 +150,7 @@ public final class Session implements AutoCloseable {
         } else {
             context.statements.checkFree(name);
         }
-        var sources = context.engine().parse(text, client::tell);
+        var sources = context.engine().parse(text, client::sendNotice);
         if (sources.size() > 1) {
             throw new SqlException(
                     SqlState.SYNTAX_ERROR,

@@ -30,7 +30,7 @@ public interface SessionClient {
     /// Sends PortalSuspended.
     void suspend();
 
-    void tell(Notice notice);
+    void sendNotice(Notice notice);
 
     /// Terminates the connection, and ends any wait for the client. Called by any thread.
     void terminate();

@@ -220,7 +220,7 @@ final class SessionContext {
         isViewFixed = outer.isViewFixed;
         statement = outer.statement;
         outer.transaction.views().leave(outer.view);
-        env.show(outer.catalog);
+        env.overrideCatalog(outer.catalog);
     }
 
     /// Executes COMMIT or ROLLBACK inside a procedure or DO block, and starts a new transaction.
@@ -389,6 +389,6 @@ final class SessionContext {
     }
 
     void warn(SqlState state, String message) {
-        client.tell(Notice.warning(state, message));
+        client.sendNotice(Notice.warning(state, message));
     }
 }

@@ -89,7 +89,7 @@ final class SessionEnv implements Env {
     }
 
     @Override
-    public void show(CatalogView changed) {
+    public void overrideCatalog(CatalogView changed) {
         view = changed;
     }
 
@@ -135,10 +135,10 @@ final class SessionEnv implements Env {
     }
 
     @Override
-    public void tell(Notice notice) {
+    public void sendNotice(Notice notice) {
         if (!isQuiet) {
             var where = notice.body().fields().where() == null ? context.calls.ofStatement() : null;
-            context.client.tell(
+            context.client.sendNotice(
                     where == null
                             ? notice
                             : new Notice(notice.severity(), notice.body().withWhere(where)));

@@ -56,7 +56,7 @@ final class SessionRoutineHost implements RoutineHost {
 
     @Override
     public List<RawStmt> parse(String text) {
-        return context.engine().parse(text, context.client::tell).stream()
+        return context.engine().parse(text, context.client::sendNotice).stream()
                 .map(StatementSource::raw)
                 .toList();
     }

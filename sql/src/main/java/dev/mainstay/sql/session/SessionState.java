@@ -148,7 +148,7 @@ final class SessionState implements Backend, SessionSettings.Session {
         boolean was = isRestricted;
         isRestricted = true;
         try {
-            context.settings.keepDuring(() -> runAs(role, work));
+            context.settings.runAndRestore(() -> runAs(role, work));
         } finally {
             isRestricted = was;
         }
@@ -281,7 +281,7 @@ final class SessionState implements Backend, SessionSettings.Session {
     }
 
     @Override
-    public Map<String, String> ofAll() {
+    public Map<String, String> systemValues() {
         return context.node.catalog().system();
     }
 

@@ -360,7 +360,7 @@ final class TransactionBlock {
     }
 
     void savepoint(String name, long portals, Runnable undo) {
-        settings.mark(savepoints.size());
+        settings.savepoint(savepoints.size());
         savepoints.add(
                 new Savepoint(name, transaction().mark(), advisory.mark(), portals, modes, undo));
     }

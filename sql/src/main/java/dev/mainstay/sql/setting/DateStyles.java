@@ -12,13 +12,13 @@ final class DateStyles {
     private DateStyles() {}
 
     /// Parses a value such as `sql, dmy`. A part that the text omits keeps its current value.
-    static String read(String name, String text, String present) {
+    static String read(String name, String text, String current) {
         String style = "";
         String order = "";
         boolean isConflict = false;
         var words = NameList.parse(text);
         if (words == null) {
-            throw SettingValueParser.wrong(name, text).withDetail("List syntax is invalid.");
+            throw SettingValueParser.invalidValue(name, text).withDetail("List syntax is invalid.");
         }
         for (var word : words) {
             var newStyle = style(word);
@@ -38,17 +38,17 @@ final class DateStyles {
             }
         }
         if (isConflict) {
-            throw SettingValueParser.wrong(name, text)
+            throw SettingValueParser.invalidValue(name, text)
                     .withDetail("Conflicting \"datestyle\" specifications.");
         }
-        var old = List.of(present.split(", ", -1));
+        var old = List.of(current.split(", ", -1));
         return (style.isEmpty() ? old.getFirst() : style)
                 + ", "
                 + (order.isEmpty() ? old.getLast() : order);
     }
 
     private static SqlException unknown(String name, String text, String word) {
-        return SettingValueParser.wrong(name, text)
+        return SettingValueParser.invalidValue(name, text)
                 .withDetail("Unrecognized key word: \"" + word + "\".");
     }
 

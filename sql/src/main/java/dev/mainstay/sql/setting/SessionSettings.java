@@ -35,7 +35,7 @@ public final class SessionSettings {
 
         /// Returns the values set by ALTER SYSTEM, unparsed. They apply to every session that has
         /// no value of its own.
-        default Map<String, String> ofAll() {
+        default Map<String, String> systemValues() {
             return Map.of();
         }
 
@@ -59,13 +59,13 @@ public final class SessionSettings {
     private final Map<String, String> defaults = new HashMap<>();
 
     private final Map<String, String> reported = new HashMap<>();
-    private final List<State> marks = new ArrayList<>();
+    private final List<State> savepoints = new ArrayList<>();
     private State state = EMPTY;
     private State atBegin = EMPTY;
     private int changes;
 
     /// The ALTER SYSTEM values as they were when the transaction began.
-    private Map<String, String> knownOfAll = Map.of();
+    private Map<String, String> systemValuesAtBegin = Map.of();
 
     private int reportedChanges = -1;
     private boolean reportsCommits;
@@ -103,10 +103,10 @@ public final class SessionSettings {
         if (setting == null) {
             return null;
         }
-        var ofAll = session.ofAll().get(key);
-        return ofAll == null || SettingEffects.fixedValue(key) != null
+        var systemValue = session.systemValues().get(key);
+        return systemValue == null || SettingEffects.fixedValue(key) != null
                 ? setting.initial()
-                : SettingValueParser.read(setting, key, ofAll);
+                : SettingValueParser.read(setting, key, systemValue);
     }
 
     public String get(String name) {
@@ -213,7 +213,7 @@ public final class SessionSettings {
     }
 
     /// Runs `work`, then undoes every setting that it changed.
-    public void keepDuring(Runnable work) {
+    public void runAndRestore(Runnable work) {
         var before = state;
         try {
             work.run();
@@ -245,12 +245,12 @@ public final class SessionSettings {
         if (setting != null) {
             checkContext(setting, name);
         }
-        restore(name, value);
+        setDefaultUnchecked(name, value);
     }
 
     /// Sets a session default without a permission check, for values that an authorized user stored
     /// earlier.
-    public void restore(String name, String value) {
+    public void setDefaultUnchecked(String name, String value) {
         var setting = SettingList.find(name);
         if (setting == null) {
             SettingRules.checkCustom(name);
@@ -274,12 +274,12 @@ public final class SessionSettings {
     /// Notes the start of a transaction, implicit or explicit.
     public void begin() {
         atBegin = state;
-        marks.clear();
-        var now = session.ofAll();
-        if (!now.equals(knownOfAll)) {
+        savepoints.clear();
+        var now = session.systemValues();
+        if (!now.equals(systemValuesAtBegin)) {
             changed();
         }
-        knownOfAll = now;
+        systemValuesAtBegin = now;
     }
 
     public void commit() {
@@ -293,15 +293,15 @@ public final class SessionSettings {
     }
 
     /// Records a savepoint at `depth`, counted from 0, and forgets deeper savepoints.
-    public void mark(int depth) {
-        while (marks.size() > depth) {
-            marks.removeLast();
+    public void savepoint(int depth) {
+        while (savepoints.size() > depth) {
+            savepoints.removeLast();
         }
-        marks.add(state);
+        savepoints.add(state);
     }
 
     public void rollbackTo(int depth) {
-        enter(marks.get(depth));
+        enter(savepoints.get(depth));
     }
 
     /// Passes the client each reported setting that has changed since the last call

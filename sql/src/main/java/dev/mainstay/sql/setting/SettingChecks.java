@@ -13,10 +13,10 @@ final class SettingChecks {
     /// Returns the normalized value, or throws if it is invalid.
     ///
     /// @param name the setting's name as the user wrote it
-    /// @param present the setting's current value
-    static String check(Setting setting, String name, String value, String present) {
+    /// @param current the setting's current value
+    static String check(Setting setting, String name, String value, String current) {
         return switch (setting.name()) {
-            case "DateStyle" -> DateStyles.read(setting.name(), value, present);
+            case "DateStyle" -> DateStyles.read(setting.name(), value, current);
             case "TimeZone", "log_timezone" -> zone(setting, value);
             case "ha.min_lsn" -> position(name, value);
             case "synchronous_standby_names" -> {
@@ -41,24 +41,24 @@ final class SettingChecks {
                 return zone;
             }
         } catch (DateTimeException e) {
-            throw SettingValueParser.wrong(setting.name(), value)
+            throw SettingValueParser.invalidValue(setting.name(), value)
                     .withDetail(String.valueOf(e.getMessage()));
         }
-        throw SettingValueParser.wrong(setting.name(), value);
+        throw SettingValueParser.invalidValue(setting.name(), value);
     }
 
     private static String position(String name, String value) {
         try {
             return LsnSetting.show(LsnSetting.parse(value));
         } catch (SqlException e) {
-            throw SettingValueParser.wrong(name, value);
+            throw SettingValueParser.invalidValue(name, value);
         }
     }
 
     private static String encoding(String name, String value) {
         var canonical = ClientEncodings.canonical(value);
         if (canonical == null) {
-            throw SettingValueParser.wrong(name, value);
+            throw SettingValueParser.invalidValue(name, value);
         }
         return canonical;
     }
@@ -79,13 +79,14 @@ final class SettingChecks {
 
     private static String list(String name, String value) {
         if (NameList.parse(value) == null) {
-            throw SettingValueParser.wrong(name, value).withDetail("List syntax is invalid.");
+            throw SettingValueParser.invalidValue(name, value)
+                    .withDetail("List syntax is invalid.");
         }
         return value;
     }
 
     private static String withoutOids(String value) {
-        if (!Boolean.FALSE.equals(SettingValueParser.truth(value))) {
+        if (!Boolean.FALSE.equals(SettingValueParser.parseBoolean(value))) {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED, "tables declared WITH OIDS are not supported");
         }
@@ -96,7 +97,7 @@ final class SettingChecks {
         if (value.isEmpty() || value.equals("pg_default") || value.equals("pg_global")) {
             return value;
         }
-        throw SettingValueParser.wrong(name, value)
+        throw SettingValueParser.invalidValue(name, value)
                 .withDetail("Tablespace \"" + value + "\" does not exist.");
     }
 
@@ -104,14 +105,14 @@ final class SettingChecks {
         if (value.equals("heap")) {
             return value;
         }
-        throw SettingValueParser.wrong(name, value)
+        throw SettingValueParser.invalidValue(name, value)
                 .withDetail("Table access method \"" + value + "\" does not exist.");
     }
 
     private static String locale(String name, String value) {
         return switch (value) {
             case "", "C", "POSIX", "C.UTF-8", "C.utf8", "en_US.UTF-8", "en_US.utf8" -> value;
-            default -> throw SettingValueParser.wrong(name, value);
+            default -> throw SettingValueParser.invalidValue(name, value);
         };
     }
 }

@@ -52,7 +52,7 @@ public final class SettingList {
                     Map.entry("max_standby_streaming_delay", "-1"));
 
     /// PostgreSQL's replication settings that can be read but have no effect.
-    private static final Pattern IDLE =
+    private static final Pattern IGNORED_REPLICATION =
             Pattern.compile(
                     "archive_.*|recovery_.*|restore_command|max_standby_.*|hot_standby_feedback"
                             + "|log_recovery_conflict_waits|.*_slots?(_.*)?|max_wal_senders"
@@ -60,7 +60,7 @@ public final class SettingList {
                             + "|promote_trigger_file|vacuum_defer_cleanup_age");
 
     /// The replication settings that the cluster obeys. ALTER SYSTEM sets them.
-    public static final Set<String> OF_CLUSTER =
+    public static final Set<String> CLUSTER_WIDE =
             Set.of(
                     "idle_replication_slot_timeout",
                     "max_replication_slots",
@@ -173,7 +173,7 @@ public final class SettingList {
     }
 
     private static @Nullable String extra(String name, Seed.Row row) {
-        if (IDLE.matcher(name).matches() && !OF_CLUSTER.contains(name)) {
+        if (IGNORED_REPLICATION.matcher(name).matches() && !CLUSTER_WIDE.contains(name)) {
             return SettingEffects.NO_EFFECT;
         }
         var remark = SettingEffects.remark(name, Setting.Context.of(row.text("context")));

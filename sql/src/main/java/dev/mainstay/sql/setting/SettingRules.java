@@ -24,15 +24,15 @@ public final class SettingRules {
 
     /// Returns an integer setting in its base unit, for callers without a session.
     ///
-    /// @param ofAll the values set by ALTER SYSTEM
-    public static long number(String name, Map<String, String> ofAll) {
+    /// @param systemValues the values set by ALTER SYSTEM
+    public static long number(String name, Map<String, String> systemValues) {
         var setting = SettingList.find(name);
         if (setting == null) {
             throw SettingList.unknown(name);
         }
         return Long.parseLong(
                 SettingValueParser.read(
-                        setting, name, ofAll.getOrDefault(name, setting.initial())));
+                        setting, name, systemValues.getOrDefault(name, setting.initial())));
     }
 
     /// Validates a value without setting it. Throws 22023 if it is invalid for the setting.

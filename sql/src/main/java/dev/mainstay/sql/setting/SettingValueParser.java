@@ -25,7 +25,7 @@ final class SettingValueParser {
     }
 
     private static String bool(String name, String text) {
-        var value = truth(text);
+        var value = parseBoolean(text);
         if (value == null) {
             throw invalid("parameter \"" + name + "\" requires a Boolean value");
         }
@@ -34,7 +34,7 @@ final class SettingValueParser {
 
     /// Parses a Boolean as PostgreSQL does, accepting any unambiguous prefix. Returns null if the
     /// text is invalid.
-    static @Nullable Boolean truth(String text) {
+    static @Nullable Boolean parseBoolean(String text) {
         var word = text.toLowerCase(Locale.ROOT);
         if (word.isEmpty()) {
             return null;
@@ -55,7 +55,7 @@ final class SettingValueParser {
     private static String integer(Setting setting, String name, String text) {
         double value = Math.rint(number(setting, name, text, true));
         if (value > Integer.MAX_VALUE || value < Integer.MIN_VALUE) {
-            throw wrong(name, text).withHint("Value exceeds integer range.");
+            throw invalidValue(name, text).withHint("Value exceeds integer range.");
         }
         long whole = (long) value;
         if (whole < setting.min() || whole > setting.max()) {
@@ -106,7 +106,7 @@ final class SettingValueParser {
         try {
             value = parse(trimmed.substring(0, end), isWhole);
         } catch (NumberFormatException e) {
-            throw wrong(name, text);
+            throw invalidValue(name, text);
         }
         var unit = trimmed.substring(end).strip();
         if (unit.isEmpty()) {
@@ -114,12 +114,12 @@ final class SettingValueParser {
         }
         var base = setting.unit();
         if (base == null) {
-            throw wrong(name, text);
+            throw invalidValue(name, text);
         }
         var converted =
                 unit.length() > UNIT_LENGTH_MAX ? null : SettingUnits.toBase(value, unit, base);
         if (converted == null) {
-            throw wrong(name, text)
+            throw invalidValue(name, text)
                     .withHint(
                             SettingUnits.isMemory(base)
                                     ? SettingUnits.MEMORY_HINT
@@ -186,7 +186,7 @@ final class SettingValueParser {
         if (hidden != null) {
             return hidden;
         }
-        throw wrong(name, text)
+        throw invalidValue(name, text)
                 .withHint("Available values: " + String.join(", ", setting.choices()) + ".");
     }
 
@@ -209,7 +209,7 @@ final class SettingValueParser {
         };
     }
 
-    static SqlException wrong(String name, String value) {
+    static SqlException invalidValue(String name, String value) {
         return invalid("invalid value for parameter \"" + name + "\": \"" + value + "\"");
     }
 

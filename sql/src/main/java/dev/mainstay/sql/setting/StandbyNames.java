@@ -136,7 +136,8 @@ public record StandbyNames(boolean isAny, int count, List<String> names) {
         }
 
         private SqlException error(String where) {
-            return SettingValueParser.wrong(PARAMETER, text).withDetail("syntax error " + where);
+            return SettingValueParser.invalidValue(PARAMETER, text)
+                    .withDetail("syntax error " + where);
         }
 
         private void readWords() {

@@ -41,7 +41,7 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     private Execution execution(Context context) {
-        context.env().show(context.catalog());
+        context.env().overrideCatalog(context.catalog());
         var memory = StatementMemory.of(String.valueOf(context.env().setting("work_mem")));
         return new Execution(
                 context.env(), context.transaction(), tables, new @Nullable Object[0], memory);

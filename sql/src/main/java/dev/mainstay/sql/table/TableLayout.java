@@ -43,7 +43,7 @@ public final class TableLayout {
         for (var column : table.columns()) {
             // The type of a dropped column may have been dropped too. All user-defined types are
             // stored like `bytea`.
-            boolean isGone = column.isDropped() && column.type() >= Oids.FIRST_OF_USERS;
+            boolean isGone = column.isDropped() && column.type() >= Oids.FIRST_USER_OID;
             var type = isGone ? Types.get(Oids.BYTEA) : typeOf.apply(column.type());
             types.add(type);
             var text = column.isDropped() ? null : column.missing();
@@ -87,7 +87,7 @@ public final class TableLayout {
     @SuppressWarnings("ReferenceEquality") // a changed type is another object
     boolean hasCurrentTypes(IntFunction<PgType> typeOf) {
         for (var type : types) {
-            if (type.oid() >= Oids.FIRST_OF_USERS && typeOf.apply(type.oid()) != type) {
+            if (type.oid() >= Oids.FIRST_USER_OID && typeOf.apply(type.oid()) != type) {
                 return false;
             }
         }

@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The transition tables (REFERENCING OLD TABLE, NEW TABLE) of one statement, table and event.
-final class TransitionRows implements TriggerCalls.Changes {
+final class TransitionRows implements TriggerCalls.TransitionTables {
 
     private final TableLayout layout;
     private final Execution execution;

@@ -33,7 +33,7 @@ public final class Codecs {
     /// Returns the codec of a base type. For an unimplemented type the codec throws 0A000.
     static Codec of(String inputFunction, String type) {
         var codec = ALL.get(inputFunction);
-        return codec == null ? new UnbuiltCodec(type) : codec;
+        return codec == null ? new UnsupportedCodec(type) : codec;
     }
 
     public Codecs add(String inputFunction, Codec codec) {

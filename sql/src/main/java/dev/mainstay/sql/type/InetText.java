@@ -19,8 +19,8 @@ public final class InetText {
         }
         var address = slash < 0 ? text : text.substring(0, slash);
         return address.indexOf(':') >= 0
-                ? readLong(address, bits)
-                : readShort(address, bits, isCidr);
+                ? readIpv6(address, bits)
+                : readIpv4(address, bits, isCidr);
     }
 
     /// Parses decimal digits. Returns -1 for anything else, and for a number above `max`.
@@ -39,7 +39,7 @@ public final class InetText {
         return start == end ? -1 : value;
     }
 
-    private static @Nullable Inet readShort(String text, int bits, boolean isCidr) {
+    private static @Nullable Inet readIpv4(String text, int bits, boolean isCidr) {
         var address = new byte[4];
         var parts = ValueLimit.split(text, "\\.");
         if (parts.length > 4) {
@@ -78,7 +78,7 @@ public final class InetText {
         return first == 224 && known == 8 ? 4 : Math.max(known, bits);
     }
 
-    private static @Nullable Inet readLong(String text, int bits) {
+    private static @Nullable Inet readIpv6(String text, int bits) {
         int gap = text.indexOf("::");
         var address = new byte[16];
         if (gap < 0) {
@@ -107,7 +107,7 @@ public final class InetText {
         for (int i = 0; i < parts.length; i++) {
             var part = parts[i];
             if (part.indexOf('.') >= 0 && i == parts.length - 1 && at <= 12) {
-                var last = readShort(part, 32, false);
+                var last = readIpv4(part, 32, false);
                 if (last == null || part.chars().filter(c -> c == '.').count() != 3) {
                     return -1;
                 }

@@ -4,7 +4,7 @@ package dev.mainstay.sql.type;
 public final class Oids {
 
     /// The first oid of user-defined objects, PostgreSQL's `FirstNormalObjectId`.
-    public static final int FIRST_OF_USERS = 16_384;
+    public static final int FIRST_USER_OID = 16_384;
 
     public static final int BOOL = 16;
     public static final int BYTEA = 17;

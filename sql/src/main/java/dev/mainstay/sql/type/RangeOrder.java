@@ -55,7 +55,10 @@ public record RangeOrder(PgType element) {
                         ? new Bound(next(upper.value()), false, false)
                         : upper;
         boolean isNothing =
-                hasSteps() && !first.isInfinite() && !last.isInfinite() && compare(first, last) > 0;
+                isDiscrete()
+                        && !first.isInfinite()
+                        && !last.isInfinite()
+                        && compare(first, last) > 0;
         return isNothing ? PgRange.EMPTY : new PgRange(open(first), open(last));
     }
 
@@ -63,7 +66,7 @@ public record RangeOrder(PgType element) {
         return bound.isInfinite() ? new Bound(null, false, bound.isLower()) : bound;
     }
 
-    private boolean hasSteps() {
+    private boolean isDiscrete() {
         int oid = element.oid();
         return oid == Oids.INT4 || oid == Oids.INT8 || oid == Oids.DATE;
     }
@@ -71,7 +74,7 @@ public record RangeOrder(PgType element) {
     /// The infinities of dates have no next day.
     private boolean hasNext(Bound bound) {
         return !bound.isInfinite()
-                && hasSteps()
+                && isDiscrete()
                 && !(element.oid() == Oids.DATE
                         && bound.value() instanceof Integer day
                         && (day == Integer.MAX_VALUE || day == Integer.MIN_VALUE));
@@ -160,7 +163,7 @@ public record RangeOrder(PgType element) {
     }
 
     /// Returns the part of `a` that lies after `b`.
-    public PgRange behind(PgRange a, PgRange b) {
+    public PgRange after(PgRange a, PgRange b) {
         return compare(a.upper(), b.upper()) > 0
                 ? between(greater(a.lower(), b.upper().flip()), a.upper())
                 : PgRange.EMPTY;

@@ -127,7 +127,7 @@ class SessionSettingsTest {
         settings.set("work_mem", "1MB", false);
         settings.begin();
         settings.set("work_mem", "2MB", false);
-        settings.mark(0);
+        settings.savepoint(0);
         settings.set("work_mem", "3MB", true);
         assertThat(settings.show("work_mem")).isEqualTo("3MB");
         settings.rollbackTo(0);

@@ -26,7 +26,7 @@ final class FoldAggregates {
                 var forward = BuiltInProcedures.get(row.oid("aggtransfn")).source();
                 int inverse = row.oid("aggminvtransfn");
                 var backward = inverse == 0 ? "" : BuiltInProcedures.get(inverse).source();
-                builtins.simpleAggregate(oid, call -> new State(call, find(forward), backward));
+                builtins.fallbackAggregate(oid, call -> new State(call, find(forward), backward));
             }
         }
     }

@@ -165,7 +165,7 @@ public final class RecoveryFunctions {
         var leader = cluster.switchOver(target, patience);
         if (leader == null) {
             call.env()
-                    .tell(
+                    .sendNotice(
                             Notice.warning(
                                     SqlState.WARNING,
                                     "server did not promote within %d seconds"

@@ -90,7 +90,7 @@ public final class RangeFunctions {
             return a;
         }
         var before = order.before(a, b);
-        var behind = order.behind(a, b);
+        var behind = order.after(a, b);
         if (!before.isEmpty() && !behind.isEmpty()) {
             throw notContiguous("difference");
         }

@@ -77,7 +77,7 @@ record RangeParts(List<PgRange> ranges) {
             var next = new CheckedList<PgRange>();
             for (var range : rest) {
                 next.add(order.before(range, part));
-                next.add(order.behind(range, part));
+                next.add(order.after(range, part));
             }
             next.removeIf(PgRange::isEmpty);
             rest = next;

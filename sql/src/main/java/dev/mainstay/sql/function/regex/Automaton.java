@@ -45,8 +45,8 @@ final class Automaton {
 
         private final int[] waiting;
         private final Side behind;
-        private final @Nullable Move[] moves = new @Nullable Move[ASCII + 1];
-        private volatile Map<Integer, Move> others = Map.of();
+        private final @Nullable Edge[] moves = new @Nullable Edge[ASCII + 1];
+        private volatile Map<Integer, Edge> others = Map.of();
 
         State(int[] waiting, Side behind) {
             this.waiting = waiting;
@@ -68,7 +68,7 @@ final class Automaton {
 
     /// What a state does before a character: whether a match ends there, and where it goes; null is
     /// nowhere.
-    private record Move(boolean isEnd, @Nullable State next) {}
+    private record Edge(boolean isEnd, @Nullable State next) {}
 
     /// A place where a match ends, from `from` on and up to `limit`, or -1: the last one, or with
     /// `isFirst` the first.
@@ -137,11 +137,11 @@ final class Automaton {
         return state;
     }
 
-    private Move move(State state, CodePoints text, int at) {
+    private Edge move(State state, CodePoints text, int at) {
         Interrupts.check();
         int ahead = program.isBackward() ? at - 1 : at;
         int c = ahead < 0 || ahead >= text.length() ? -1 : text.at(ahead);
-        if (program.hasLooks()) {
+        if (program.hasLookarounds()) {
             return make(state, c, text, at);
         }
         if (c >= ASCII) {
@@ -157,7 +157,7 @@ final class Automaton {
     }
 
     /// Over a character that is not ASCII. Those that a state meets are few, so the map is copied.
-    private Move moveOver(int c, State state, CodePoints text, int at) {
+    private Edge moveOver(int c, State state, CodePoints text, int at) {
         var known = state.others.get(c);
         if (known == null) {
             known = make(state, c, text, at);
@@ -171,7 +171,7 @@ final class Automaton {
     }
 
     /// @param c the character ahead, -1 at the end of the text
-    private Move make(State state, int c, CodePoints text, int at) {
+    private Edge make(State state, int c, CodePoints text, int at) {
         Side ahead = c < 0 ? Side.NOTHING : Side.of(c);
         Side left = program.isBackward() ? ahead : state.behind;
         Side right = program.isBackward() ? state.behind : ahead;
@@ -195,7 +195,8 @@ final class Automaton {
                 }
                 case NfaProgram.Step.At place ->
                         next = place.edge().isAt(left, right) ? place.next() : -1;
-                case NfaProgram.Step.Look look -> next = isThere(look, text, at) ? look.next() : -1;
+                case NfaProgram.Step.Lookaround look ->
+                        next = isThere(look, text, at) ? look.next() : -1;
                 case NfaProgram.Step.Fork fork -> {
                     if (!seen.get(fork.second())) {
                         seen.set(fork.second());
@@ -212,14 +213,14 @@ final class Automaton {
         if (isSearch) {
             taken.set(program.start());
         }
-        return new Move(
+        return new Edge(
                 isEnd,
                 taken.isEmpty() || c < 0
                         ? null
                         : intern(new State(taken.stream().toArray(), Side.of(c))));
     }
 
-    private static boolean isThere(NfaProgram.Step.Look look, CodePoints text, int at) {
+    private static boolean isThere(NfaProgram.Step.Lookaround look, CodePoints text, int at) {
         int limit = look.automaton().program.isBackward() ? 0 : text.length();
         return look.automaton().end(text, at, limit, true) >= 0 != look.isNegative();
     }

@@ -60,10 +60,10 @@ final class MatchFunctions {
         var matches = regex.in(text);
         var found = new CheckedList<@Nullable Object>();
         for (int from = 0; from <= text.length() && matches.find(from); ) {
-            int[] places = matches.places();
+            int[] offsets = matches.offsets();
             var groups = new CheckedList<@Nullable Object>();
             for (int i = Math.min(regex.groupCount(), 1); i <= regex.groupCount(); i++) {
-                groups.add(matches.group(places, i));
+                groups.add(matches.group(offsets, i));
             }
             ValueLimit.check(MATCH * (long) found.size());
             found.add(array(groups));
@@ -115,7 +115,7 @@ final class MatchFunctions {
     }
 
     /// The arguments that may be left out, with their defaults.
-    private record Wanted(int start, int number, int endOption, String flags, int group) {}
+    private record Options(int start, int number, int endOption, String flags, int group) {}
 
     private static void registerPlaces(Builtins builtins) {
         for (var suffix :
@@ -128,7 +128,7 @@ final class MatchFunctions {
                             place(
                                     text(a[0]),
                                     text(a[1]),
-                                    new Wanted(
+                                    new Options(
                                             a.length > 2 ? int4(a[2]) : 1,
                                             a.length > 3 ? int4(a[3]) : 1,
                                             a.length > 4 ? int4(a[4]) : 0,
@@ -141,7 +141,7 @@ final class MatchFunctions {
                                 part(
                                         text(a[0]),
                                         text(a[1]),
-                                        new Wanted(
+                                        new Options(
                                                 a.length > 2 ? int4(a[2]) : 1,
                                                 a.length > 3 ? int4(a[3]) : 1,
                                                 0,
@@ -151,29 +151,29 @@ final class MatchFunctions {
         }
     }
 
-    private static int place(String source, String pattern, Wanted wanted) {
+    private static int place(String source, String pattern, Options wanted) {
         check(wanted);
-        int[] places = find(new CodePoints(source), pattern, wanted, "regexp_instr");
-        int at = 2 * group(wanted, places) + wanted.endOption;
-        return places == null || at >= places.length || places[at] < 0 ? 0 : places[at] + 1;
+        int[] offsets = find(new CodePoints(source), pattern, wanted, "regexp_instr");
+        int at = 2 * group(wanted, offsets) + wanted.endOption;
+        return offsets == null || at >= offsets.length || offsets[at] < 0 ? 0 : offsets[at] + 1;
     }
 
-    private static @Nullable String part(String source, String pattern, Wanted wanted) {
+    private static @Nullable String part(String source, String pattern, Options wanted) {
         check(wanted);
         var text = new CodePoints(source);
-        int[] places = find(text, pattern, wanted, "regexp_substr");
-        int at = 2 * group(wanted, places);
-        return places == null || at >= places.length || places[at] < 0
+        int[] offsets = find(text, pattern, wanted, "regexp_substr");
+        int at = 2 * group(wanted, offsets);
+        return offsets == null || at >= offsets.length || offsets[at] < 0
                 ? null
-                : text.slice(places[at], places[at + 1]);
+                : text.slice(offsets[at], offsets[at + 1]);
     }
 
     /// Without any group the first is the whole match.
-    private static int group(Wanted wanted, int @Nullable [] places) {
-        return places != null && places.length == 2 && wanted.group == 1 ? 0 : wanted.group;
+    private static int group(Options wanted, int @Nullable [] offsets) {
+        return offsets != null && offsets.length == 2 && wanted.group == 1 ? 0 : wanted.group;
     }
 
-    private static void check(Wanted wanted) {
+    private static void check(Options wanted) {
         RegexFunctions.checkStart(wanted.start);
         RegexFunctions.check(wanted.number, 1, "n");
         if (wanted.endOption != 0 && wanted.endOption != 1) {
@@ -183,13 +183,13 @@ final class MatchFunctions {
     }
 
     private static int @Nullable [] find(
-            CodePoints text, String pattern, Wanted wanted, String function) {
+            CodePoints text, String pattern, Options wanted, String function) {
         var options = RegexFunctions.optionsWithoutGlobal(wanted.flags, function);
         var matches = Regex.of(pattern, options).in(text);
         int count = 0;
         for (int from = wanted.start - 1; from <= text.length() && matches.find(from); ) {
             if (++count == wanted.number) {
-                return matches.places();
+                return matches.offsets();
             }
             from = matches.end() + (matches.start() == matches.end() ? 1 : 0);
         }

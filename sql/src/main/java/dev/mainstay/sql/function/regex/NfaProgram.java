@@ -21,18 +21,18 @@ final class NfaProgram {
         record At(RegexNode.Edge edge, int next) implements Step {}
 
         /// Goes on if a match of its own begins here, or ends here.
-        record Look(Automaton automaton, boolean isNegative, int next) implements Step {}
+        record Lookaround(Automaton automaton, boolean isNegative, int next) implements Step {}
 
         record End() implements Step {}
     }
 
     private final List<Step> building = new CheckedList<>();
     private final boolean isBackward;
-    private boolean hasLooks;
+    private boolean hasLookarounds;
 
     /// Whether places mean nothing: what a back reference repeats need not stand where the group
     /// stood.
-    private boolean ignoresPlaces;
+    private boolean ignoresAnchors;
 
     private final Step[] steps;
     private final int start;
@@ -61,8 +61,8 @@ final class NfaProgram {
     }
 
     /// Whether a step depends on more than the characters next to it.
-    boolean hasLooks() {
-        return hasLooks;
+    boolean hasLookarounds() {
+        return hasLookarounds;
     }
 
     private int add(Step step) {
@@ -88,8 +88,8 @@ final class NfaProgram {
             case RegexNode.Repeat repeat -> add(repeat, next);
             case RegexNode.Group group -> add(group.part(), next);
             case RegexNode.BackReference reference -> addAgain(reference, next);
-            case RegexNode.Place(var edge) -> ignoresPlaces ? next : add(new Step.At(edge, next));
-            case RegexNode.Look look -> ignoresPlaces ? next : add(look, next);
+            case RegexNode.Anchor(var edge) -> ignoresAnchors ? next : add(new Step.At(edge, next));
+            case RegexNode.Lookaround look -> ignoresAnchors ? next : add(look, next);
         };
     }
 
@@ -123,16 +123,16 @@ final class NfaProgram {
     }
 
     private int addAgain(RegexNode.BackReference reference, int next) {
-        boolean before = ignoresPlaces;
-        ignoresPlaces = true;
+        boolean before = ignoresAnchors;
+        ignoresAnchors = true;
         int entry = add(reference.part(), next);
-        ignoresPlaces = before;
+        ignoresAnchors = before;
         return entry;
     }
 
-    private int add(RegexNode.Look look, int next) {
-        hasLooks = true;
+    private int add(RegexNode.Lookaround look, int next) {
+        hasLookarounds = true;
         var automaton = new Automaton(new NfaProgram(look.part(), look.isBehind()), false);
-        return add(new Step.Look(automaton, look.isNegative(), next));
+        return add(new Step.Lookaround(automaton, look.isNegative(), next));
     }
 }

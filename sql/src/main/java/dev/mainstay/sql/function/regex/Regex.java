@@ -151,7 +151,7 @@ public final class Regex {
 
         /// Where the match and its groups begin and end, one pair each; -1 for a group that took no
         /// part.
-        int[] places() {
+        int[] offsets() {
             var run = new SubExpression.Run(text, groupCount);
             if (groupCount > 0) {
                 piece().split(run, start, end);
@@ -162,10 +162,10 @@ public final class Regex {
         }
 
         /// What a group matched, 0 being all.
-        @Nullable String group(int[] places, int number) {
-            return places[2 * number] < 0
+        @Nullable String group(int[] offsets, int number) {
+            return offsets[2 * number] < 0
                     ? null
-                    : text.slice(places[2 * number], places[2 * number + 1]);
+                    : text.slice(offsets[2 * number], offsets[2 * number + 1]);
         }
     }
 

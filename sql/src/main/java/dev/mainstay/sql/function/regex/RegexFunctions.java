@@ -49,7 +49,7 @@ public final class RegexFunctions {
         var regex = Regex.of(pattern, RegexOptions.DEFAULT);
         var matches = regex.in(new CodePoints(source));
         return matches.find(0)
-                ? matches.group(matches.places(), Math.min(regex.groupCount(), 1))
+                ? matches.group(matches.offsets(), Math.min(regex.groupCount(), 1))
                 : null;
     }
 

@@ -31,10 +31,10 @@ sealed interface RegexNode {
     record BackReference(int number, RegexNode part) implements RegexNode {}
 
     /// A place between two characters.
-    record Place(Edge edge) implements RegexNode {}
+    record Anchor(Edge edge) implements RegexNode {}
 
     /// `(?=…)` and its three sisters: a place before, or behind, what `part` matches, or not.
-    record Look(RegexNode part, boolean isBehind, boolean isNegative) implements RegexNode {}
+    record Lookaround(RegexNode part, boolean isBehind, boolean isNegative) implements RegexNode {}
 
     int UNLIMITED = Integer.MAX_VALUE;
 
@@ -80,7 +80,7 @@ sealed interface RegexNode {
     /// Whether it holds a group or a back reference: then a match must be taken apart.
     default boolean hasParts() {
         return switch (this) {
-            case One _, Place _, Look _ -> false;
+            case One _, Anchor _, Lookaround _ -> false;
             case Group _, BackReference _ -> true;
             case Sequence(var parts) -> parts.stream().anyMatch(RegexNode::hasParts);
             case Choice(var branches) -> branches.stream().anyMatch(RegexNode::hasParts);
@@ -92,7 +92,7 @@ sealed interface RegexNode {
     /// one.
     default Preference preference() {
         return switch (this) {
-            case One _, Place _, Look _, BackReference _ -> Preference.NONE;
+            case One _, Anchor _, Lookaround _, BackReference _ -> Preference.NONE;
             case Group group -> group.part.preference();
             case Choice _ -> Preference.LONGER;
             case Repeat repeat ->
@@ -117,7 +117,7 @@ sealed interface RegexNode {
 
     private boolean prefers(Preference wanted) {
         return switch (this) {
-            case One _, Place _, Look _, BackReference _ -> false;
+            case One _, Anchor _, Lookaround _, BackReference _ -> false;
             case Group group -> group.part.prefers(wanted);
             case Choice(var branches) ->
                     wanted == Preference.LONGER

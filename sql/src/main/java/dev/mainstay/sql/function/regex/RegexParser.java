@@ -161,7 +161,7 @@ final class RegexParser {
         if (!seesQuantifier()) {
             return part;
         }
-        if (part instanceof RegexNode.Place || part instanceof RegexNode.Look) {
+        if (part instanceof RegexNode.Anchor || part instanceof RegexNode.Lookaround) {
             throw RegexErrors.quantifier();
         }
         var repeat = quantifier(part);
@@ -236,8 +236,9 @@ final class RegexParser {
             case '(' -> parenthesis();
             case '.' -> new RegexNode.One(CharSet.of(x -> !options.isDotLimited() || x != '\n'));
             case '[' -> bracket();
-            case '^' -> new RegexNode.Place(options.hasLines() ? Edge.LINE_START : Edge.TEXT_START);
-            case '$' -> new RegexNode.Place(options.hasLines() ? Edge.LINE_END : Edge.TEXT_END);
+            case '^' ->
+                    new RegexNode.Anchor(options.hasLines() ? Edge.LINE_START : Edge.TEXT_START);
+            case '$' -> new RegexNode.Anchor(options.hasLines() ? Edge.LINE_END : Edge.TEXT_END);
             case '\\' -> escape();
             default -> character(c);
         };
@@ -252,7 +253,7 @@ final class RegexParser {
             boolean isBehind = skip("<");
             if (sees("=") || sees("!")) {
                 boolean isNegative = next() == '!';
-                return new RegexNode.Look(inLook(), isBehind, isNegative);
+                return new RegexNode.Lookaround(lookaroundBody(), isBehind, isNegative);
             }
             throw RegexErrors.quantifier();
         }
@@ -267,7 +268,7 @@ final class RegexParser {
     }
 
     /// Parentheses in there capture nothing.
-    private RegexNode inLook() {
+    private RegexNode lookaroundBody() {
         lookDepth++;
         var part = closed(alternatives(false));
         lookDepth--;
@@ -283,10 +284,10 @@ final class RegexParser {
 
     private RegexNode bracket() {
         if (skip("[:<:]]")) {
-            return new RegexNode.Place(Edge.WORD_START);
+            return new RegexNode.Anchor(Edge.WORD_START);
         }
         if (skip("[:>:]]")) {
-            return new RegexNode.Place(Edge.WORD_END);
+            return new RegexNode.Anchor(Edge.WORD_END);
         }
         var bracket = new BracketParser(pattern, at, options);
         var set = bracket.parse();
@@ -310,7 +311,7 @@ final class RegexParser {
         var edge = RegexEscapes.edge(c);
         if (edge != null) {
             at++;
-            return new RegexNode.Place(edge);
+            return new RegexNode.Anchor(edge);
         }
         return c >= '1' && c <= '9' ? backReference() : escapedCharacter();
     }

@@ -38,7 +38,7 @@ final class RegexReplacement {
             result.append(with);
             return;
         }
-        int[] places = matches.places();
+        int[] places = matches.offsets();
         for (int i = 0; i < with.length(); i++) {
             char c = with.charAt(i);
             char next = c == '\\' && i + 1 < with.length() ? with.charAt(i + 1) : 0;

@@ -16,7 +16,7 @@ record SubExpressionBuilder(boolean isAnyCase) {
 
     SubExpression build(RegexNode re) {
         return switch (re) {
-            case RegexNode.One _, RegexNode.Place _, RegexNode.Look _ -> PLAIN;
+            case RegexNode.One _, RegexNode.Anchor _, RegexNode.Lookaround _ -> PLAIN;
             case RegexNode _ when !re.hasParts() -> PLAIN;
             case RegexNode.Group(int number, var part) -> {
                 var piece = build(part);
@@ -103,7 +103,7 @@ record SubExpressionBuilder(boolean isAnyCase) {
     /// Whether matches must be taken apart to know that they are some.
     static boolean hasReferences(RegexNode re) {
         return switch (re) {
-            case RegexNode.One _, RegexNode.Place _, RegexNode.Look _ -> false;
+            case RegexNode.One _, RegexNode.Anchor _, RegexNode.Lookaround _ -> false;
             case RegexNode.BackReference _ -> true;
             case RegexNode.Group group -> hasReferences(group.part());
             case RegexNode.Choice(var branches) ->

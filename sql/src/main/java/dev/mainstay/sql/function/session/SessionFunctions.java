@@ -146,7 +146,7 @@ public final class SessionFunctions {
 
     private static boolean absent(CallSite call, int process) {
         call.env()
-                .tell(
+                .sendNotice(
                         Notice.warning(
                                 SqlState.WARNING,
                                 "PID " + process + " is not a PostgreSQL backend process"));

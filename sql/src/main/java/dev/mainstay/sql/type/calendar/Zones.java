@@ -81,7 +81,7 @@ public final class Zones {
         var missing = MISSING.get(entry.name);
         var rules = (missing != null ? missing : ZoneId.of(entry.name)).getRules();
         boolean isPlace = !PLACELESS.contains(entry.name);
-        return new Zone(entry.name, new RuntimeRules(rules, entry.abbreviations, isPlace));
+        return new Zone(entry.name, new JdkZoneRules(rules, entry.abbreviations, isPlace));
     }
 
     /// Each line has the names that share their abbreviations, then these.

@@ -11,7 +11,7 @@ record ClockTime(long hour, int minute, int second, int micros) {
         int end = digits(text, 0);
         long hour = hour(text, end);
         if (end == text.length() || text.charAt(end) != ':') {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         int from = end + 1;
         end = digits(text, from);
@@ -26,7 +26,7 @@ record ClockTime(long hour, int minute, int second, int micros) {
         end = digits(text, from);
         int second = integer(text, from, end);
         if (end < text.length() && text.charAt(end) != '.') {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         int micros = end < text.length() ? DateReader.fraction(text, end) : 0;
         return checked(hour, minute, second, micros);
@@ -37,7 +37,7 @@ record ClockTime(long hour, int minute, int second, int micros) {
         for (int i = 0; i < end; i++) {
             int digit = text.charAt(i) - '0';
             if (value > (Long.MAX_VALUE - digit) / 10) {
-                throw BadDateTime.overflow();
+                throw DateTimeParseError.overflow();
             }
             value = value * 10 + digit;
         }
@@ -46,14 +46,14 @@ record ClockTime(long hour, int minute, int second, int micros) {
 
     private static ClockTime shifted(long minute, int second, int micros) {
         if (minute > Integer.MAX_VALUE) {
-            throw BadDateTime.overflow();
+            throw DateTimeParseError.overflow();
         }
         return checked(0, (int) minute, second, micros);
     }
 
     private static ClockTime checked(long hour, int minute, int second, int micros) {
         if (minute > 59 || second > 60 || micros > 1_000_000) {
-            throw BadDateTime.overflow();
+            throw DateTimeParseError.overflow();
         }
         return new ClockTime(hour, minute, second, micros);
     }

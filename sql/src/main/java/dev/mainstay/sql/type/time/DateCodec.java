@@ -15,7 +15,7 @@ final class DateCodec implements Codec {
         DateTimeReader reader;
         try {
             reader = DateTimeReader.dateTime(text, formats);
-        } catch (BadDateTime e) {
+        } catch (DateTimeParseError e) {
             throw e.about(text, "date");
         }
         return switch (reader.special()) {

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type.time;
 
-import static dev.mainstay.sql.type.time.TextFields.isDigit;
-import static dev.mainstay.sql.type.time.TextFields.isLetter;
+import static dev.mainstay.sql.type.time.DateTimeTokens.isDigit;
+import static dev.mainstay.sql.type.time.DateTimeTokens.isLetter;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.type.Formats.DateOrder;
@@ -56,7 +56,7 @@ final class DateReader {
                     continue;
                 }
                 if (word == null || word.role() != DateTimeKeywords.Role.MONTH) {
-                    throw BadDateTime.format();
+                    throw DateTimeParseError.format();
                 }
                 parts.month = word.number();
                 hasMonthName = true;
@@ -70,14 +70,14 @@ final class DateReader {
             }
         }
         if (((known | found) & ~(DAY_OF_YEAR | ZONE)) != DATE) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         return found;
     }
 
     static int once(int known, int found) {
         if ((known & found) != 0) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         return found;
     }
@@ -91,7 +91,7 @@ final class DateReader {
                 at++;
             }
             if (at == text.length()) {
-                throw BadDateTime.format();
+                throw DateTimeParseError.format();
             }
             int from = at;
             boolean isNumber = isDigit(text.charAt(at));
@@ -110,11 +110,11 @@ final class DateReader {
         int digits = digits(text, 0);
         int value = integer(text, 0, digits);
         if (digits == 0) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         if (digits < text.length()) {
             if (text.charAt(digits) != '.') {
-                throw BadDateTime.format();
+                throw DateTimeParseError.format();
             }
             if (digits > 2) {
                 return run(text, known | DATE);
@@ -155,7 +155,7 @@ final class DateReader {
             case DAY -> MONTH;
             case MONTH | DAY -> YEAR;
             case DATE -> DATE;
-            default -> throw BadDateTime.format();
+            default -> throw DateTimeParseError.format();
         };
     }
 
@@ -191,7 +191,7 @@ final class DateReader {
             parts.second = length == 6 ? integer(text, 4, 6) : 0;
             return TIME;
         }
-        throw BadDateTime.format();
+        throw DateTimeParseError.format();
     }
 
     /// Checks the date once all of it is known, and brings the year into its final form.
@@ -203,26 +203,26 @@ final class DateReader {
             parts.date(Julian.day(parts.year, 1, 1) + parts.dayOfYear - 1);
         }
         if ((known & MONTH) != 0 && (parts.month < 1 || parts.month > 12)) {
-            throw BadDateTime.monthDay();
+            throw DateTimeParseError.monthDay();
         }
         if ((known & DAY) != 0 && (parts.day < 1 || parts.day > 31)) {
-            throw BadDateTime.monthDay();
+            throw DateTimeParseError.monthDay();
         }
         if ((known & DATE) == DATE && parts.day > Julian.daysOfMonth(parts.year, parts.month)) {
-            throw BadDateTime.overflow();
+            throw DateTimeParseError.overflow();
         }
     }
 
     private void validateYear(boolean isBc) {
         if (isBc) {
             if (parts.year <= 0) {
-                throw BadDateTime.overflow();
+                throw DateTimeParseError.overflow();
             }
             parts.year = 1 - parts.year;
         } else if (hasShortYear) {
             parts.year += parts.year < 70 ? 2000 : parts.year < 100 ? 1900 : 0;
         } else if (parts.year <= 0) {
-            throw BadDateTime.overflow();
+            throw DateTimeParseError.overflow();
         }
     }
 
@@ -241,7 +241,7 @@ final class DateReader {
         for (int i = from; i < to; i++) {
             value = value * 10 + text.charAt(i) - '0';
             if (value > Integer.MAX_VALUE) {
-                throw BadDateTime.overflow();
+                throw DateTimeParseError.overflow();
             }
         }
         return (int) value;

@@ -11,7 +11,7 @@ import dev.mainstay.sql.type.calendar.Abbreviations.Abbreviation;
 import dev.mainstay.sql.type.calendar.Julian;
 import dev.mainstay.sql.type.calendar.Zones;
 import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
-import dev.mainstay.sql.type.time.TextFields.Kind;
+import dev.mainstay.sql.type.time.DateTimeTokens.Kind;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a date, a time or both from a text, in any order and notation that is not ambiguous. One
@@ -24,7 +24,7 @@ final class DateTimeReader {
     private final boolean isTimeOnly;
     private final DateReader reader;
     private final DateTimeParts parts;
-    private final TextFields fields;
+    private final DateTimeTokens fields;
 
     private int known;
 
@@ -48,7 +48,7 @@ final class DateTimeReader {
         this.isTimeOnly = isTimeOnly;
         reader = new DateReader(formats.dateOrder());
         parts = reader.parts;
-        fields = TextFields.of(text);
+        fields = DateTimeTokens.of(text);
     }
 
     static DateTimeReader dateTime(String text, Formats formats) {
@@ -56,7 +56,7 @@ final class DateTimeReader {
         reader.read();
         if (reader.special == Unit.NONE) {
             if ((reader.known & DATE) != DATE) {
-                throw BadDateTime.format();
+                throw DateTimeParseError.format();
             }
             reader.resolveZone();
         }
@@ -67,10 +67,10 @@ final class DateTimeReader {
         var reader = new DateTimeReader(text, formats, true);
         reader.read();
         if (reader.parts.isTimeTooLate()) {
-            throw BadDateTime.overflow();
+            throw DateTimeParseError.overflow();
         }
         if ((reader.known & TIME) != TIME) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         reader.resolveZoneOfTime();
         return reader;
@@ -104,7 +104,7 @@ final class DateTimeReader {
         reader.validate(known, isJulian, isBc);
         if (amPm >= 0) {
             if (parts.hour > NOON) {
-                throw BadDateTime.overflow();
+                throw DateTimeParseError.overflow();
             }
             parts.hour = parts.hour % NOON + amPm * NOON;
         }
@@ -135,7 +135,7 @@ final class DateTimeReader {
 
     /// `America/New_York` or `040506-08`.
     private int zoneOrTimeWithZone(String text) {
-        if (!TextFields.isDigit(text.charAt(0)) && prefix == Unit.NONE) {
+        if (!DateTimeTokens.isDigit(text.charAt(0)) && prefix == Unit.NONE) {
             namedZone = Zones.find(text);
             if (namedZone == null) {
                 throw new SqlException(
@@ -145,12 +145,12 @@ final class DateTimeReader {
             return ZONE;
         }
         if (prefix != Unit.NONE && prefix != Unit.TIME) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         prefix = Unit.NONE;
         int minus = text.indexOf('-');
         if ((known & TIME) == TIME || minus < 0) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         secondsWest = offset(text.substring(minus));
         return reader.run(text.substring(0, minus), isTimeOnly ? known | DATE : known) | ZONE;
@@ -159,17 +159,17 @@ final class DateTimeReader {
     private int time(String text) {
         if (prefix != Unit.NONE && !isTimeOnly) {
             if (prefix != Unit.TIME) {
-                throw BadDateTime.format();
+                throw DateTimeParseError.format();
             }
             prefix = Unit.NONE;
         }
         var time = ClockTime.parse(text, false);
         if (time.hour() > Integer.MAX_VALUE) {
-            throw BadDateTime.overflow();
+            throw DateTimeParseError.overflow();
         }
         parts.time((int) time.hour(), time.minute(), time.second(), time.micros());
         if (!isTimeOnly && parts.isTimeTooLate()) {
-            throw BadDateTime.overflow();
+            throw DateTimeParseError.overflow();
         }
         return TIME;
     }
@@ -190,7 +190,7 @@ final class DateTimeReader {
                 return reader.date(text, known);
             }
             if (point >= 0 && point <= 2) {
-                throw BadDateTime.format();
+                throw DateTimeParseError.format();
             }
             return point >= 0 || length > 4
                     ? reader.run(text, known | DATE)
@@ -217,7 +217,7 @@ final class DateTimeReader {
         int value = integer(text, 0, digits);
         boolean hasFraction = digits < text.length();
         if (hasFraction && label != Unit.JULIAN && label != Unit.TIME && label != Unit.SECOND) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         return switch (label) {
             case YEAR -> set(YEAR, value);
@@ -246,11 +246,11 @@ final class DateTimeReader {
             case TIME -> {
                 int found = reader.run(text, known | DATE);
                 if (found != TIME) {
-                    throw BadDateTime.format();
+                    throw DateTimeParseError.format();
                 }
                 yield found;
             }
-            default -> throw BadDateTime.format();
+            default -> throw DateTimeParseError.format();
         };
     }
 
@@ -273,7 +273,7 @@ final class DateTimeReader {
         if (word == null) {
             namedZone = Zones.find(text);
             if (namedZone == null) {
-                throw BadDateTime.format();
+                throw DateTimeParseError.format();
             }
             return ZONE;
         }
@@ -295,7 +295,7 @@ final class DateTimeReader {
             }
             case DAY_OF_WEEK -> {
                 if (isTimeOnly) {
-                    throw BadDateTime.format();
+                    throw DateTimeParseError.format();
                 }
                 yield DAY_OF_WEEK;
             }
@@ -308,7 +308,7 @@ final class DateTimeReader {
                 prefix = Unit.TIME;
                 yield 0;
             }
-            case AGO -> throw BadDateTime.format();
+            case AGO -> throw DateTimeParseError.format();
         };
     }
 
@@ -317,13 +317,13 @@ final class DateTimeReader {
         var next = isLast ? Kind.STRING : fields.kind(index + 1);
         boolean isTime = next == Kind.NUMBER || next == Kind.TIME || next == Kind.DATE;
         if (!isTime || (!isTimeOnly && (known & DATE) != DATE)) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
     }
 
     private int month(int month) {
         if (isTimeOnly) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         int found = MONTH;
         boolean hasNumber = (known & MONTH) != 0 && !hasMonthName && (known & DAY) == 0;
@@ -375,13 +375,13 @@ final class DateTimeReader {
             parts.time(0);
             return TIME | ZONE;
         }
-        throw BadDateTime.format();
+        throw DateTimeParseError.format();
     }
 
     private void resolveZone() {
         if ((namedZone != null || abbreviation != null || (known & ZONE) == 0)
                 && (known & SUMMER) != 0) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         if (namedZone != null) {
             secondsWest = west(namedZone, parts);
@@ -400,7 +400,7 @@ final class DateTimeReader {
             var span = namedZone.at(0);
             boolean isFixed = span.to() == Long.MAX_VALUE && span.from() == Long.MIN_VALUE;
             if (!isFixed && (known & DATE) != DATE) {
-                throw BadDateTime.format();
+                throw DateTimeParseError.format();
             }
             if (isFixed) {
                 parts.date(Julian.EPOCH);
@@ -410,7 +410,7 @@ final class DateTimeReader {
                 long now = Timestamps.toLocal(formats.nowMicros(), formats.timeZone());
                 parts.date(Timestamps.toDate(now) + Julian.EPOCH);
             } else if ((known & DATE) != DATE) {
-                throw BadDateTime.format();
+                throw DateTimeParseError.format();
             }
         }
         resolveZone();
@@ -434,7 +434,7 @@ final class DateTimeReader {
     /// `+hh`, `+hhmm`, `+hh:mm` or `+hh:mm:ss`, as seconds west of UTC.
     static int offset(String text) {
         if (text.isEmpty() || (text.charAt(0) != '+' && text.charAt(0) != '-')) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         int end = digits(text, 1);
         int hours = displacement(text, 1, end);
@@ -454,10 +454,10 @@ final class DateTimeReader {
             hours /= 100;
         }
         if (hours > 15 || minutes > 59 || seconds > 59) {
-            throw BadDateTime.zone();
+            throw DateTimeParseError.zone();
         }
         if (end < text.length()) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         int offset = (hours * 60 + minutes) * 60 + seconds;
         return text.charAt(0) == '-' ? offset : -offset;
@@ -466,8 +466,8 @@ final class DateTimeReader {
     private static int displacement(String text, int from, int to) {
         try {
             return integer(text, from, to);
-        } catch (BadDateTime _) {
-            throw BadDateTime.zone();
+        } catch (DateTimeParseError _) {
+            throw DateTimeParseError.zone();
         }
     }
 }

@@ -18,7 +18,7 @@ final class IntervalCodec implements Codec {
             int range = IntervalFields.range(typmod);
             var value = IntervalReader.parse(text, range, formats.intervalStyle());
             return IntervalFields.fit(value, typmod);
-        } catch (BadDateTime e) {
+        } catch (DateTimeParseError e) {
             throw e.aboutInterval(text);
         }
     }

@@ -13,7 +13,7 @@ import java.util.Set;
 /// alone, as SQL writes them. Goes from right to left, because a unit follows its number.
 final class IntervalReader {
 
-    private final TextFields fields;
+    private final DateTimeTokens fields;
     private final int range;
     private final IntervalSum sum = new IntervalSum();
     private final Set<Unit> known = EnumSet.noneOf(Unit.class);
@@ -28,7 +28,7 @@ final class IntervalReader {
 
     private IntervalReader(String text, int range, IntervalStyle style) {
         this.range = range;
-        fields = TextFields.of(text);
+        fields = DateTimeTokens.of(text);
         isNegative = style == IntervalStyle.SQL_STANDARD && hasOneLeadingMinus();
     }
 
@@ -37,8 +37,8 @@ final class IntervalReader {
         IntervalSum sum;
         try {
             sum = new IntervalReader(text, range, style).read();
-        } catch (BadDateTime e) {
-            if (e.reason() != BadDateTime.Reason.FORMAT) {
+        } catch (DateTimeParseError e) {
+            if (e.reason() != DateTimeParseError.Reason.FORMAT) {
                 throw e;
             }
             sum = IsoIntervalReader.read(text);
@@ -74,7 +74,7 @@ final class IntervalReader {
             }
         }
         if (known.isEmpty()) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         if (isAgo) {
             sum.negate();
@@ -89,7 +89,7 @@ final class IntervalReader {
         try {
             time(text.substring(1), text.charAt(0) == '-' ? -1 : 1);
             return true;
-        } catch (BadDateTime _) {
+        } catch (DateTimeParseError _) {
             return false;
         }
     }
@@ -106,7 +106,7 @@ final class IntervalReader {
     private void add(Unit... found) {
         for (var one : found) {
             if (known.contains(one)) {
-                throw BadDateTime.format();
+                throw DateTimeParseError.format();
             }
         }
         known.addAll(Set.of(found));
@@ -127,7 +127,7 @@ final class IntervalReader {
             unit = Unit.MONTH;
         } else if (end < text.length()) {
             if (text.charAt(end) != '.') {
-                throw BadDateTime.format();
+                throw DateTimeParseError.format();
             }
             fraction = NumberPrefixes.fraction(text, end);
         }
@@ -153,10 +153,10 @@ final class IntervalReader {
         int end = digits(text, from);
         int months = DateReader.integer(text, from, end);
         if (months >= 12) {
-            throw BadDateTime.overflow();
+            throw DateTimeParseError.overflow();
         }
         if (end < text.length()) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         return months;
     }
@@ -164,7 +164,7 @@ final class IntervalReader {
     private void word(String text) {
         var word = DateTimeKeywords.ofInterval(text);
         if (word == null) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         if (word.role() == Role.IGNORED) {
             unit = Unit.NONE;

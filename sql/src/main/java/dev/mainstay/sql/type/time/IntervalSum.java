@@ -41,7 +41,7 @@ final class IntervalSum {
             case DECADE -> years(value, fraction, 10);
             case CENTURY -> years(value, fraction, 100);
             case MILLENNIUM -> years(value, fraction, 1000);
-            default -> throw BadDateTime.format();
+            default -> throw DateTimeParseError.format();
         }
     }
 
@@ -73,7 +73,7 @@ final class IntervalSum {
                 || days == Integer.MIN_VALUE
                 || months == Integer.MIN_VALUE
                 || years == Integer.MIN_VALUE) {
-            throw BadDateTime.overflow();
+            throw DateTimeParseError.overflow();
         }
         micros = -micros;
         days = -days;
@@ -92,7 +92,7 @@ final class IntervalSum {
     private static int add(int sum, long value, int scale) {
         long result = sum + value * scale;
         if (value != (int) value || result != (int) result) {
-            throw BadDateTime.overflow();
+            throw DateTimeParseError.overflow();
         }
         return (int) result;
     }
@@ -100,7 +100,7 @@ final class IntervalSum {
     static long add(long a, long b) {
         long sum = a + b;
         if (((a ^ sum) & (b ^ sum)) < 0) {
-            throw BadDateTime.overflow();
+            throw DateTimeParseError.overflow();
         }
         return sum;
     }
@@ -109,7 +109,7 @@ final class IntervalSum {
         long high = Math.multiplyHigh(a, b);
         long low = a * b;
         if (high != low >> 63) {
-            throw BadDateTime.overflow();
+            throw DateTimeParseError.overflow();
         }
         return low;
     }

@@ -25,7 +25,7 @@ final class IsoIntervalReader {
 
     static IntervalSum read(String text) {
         if (text.length() < 2 || text.charAt(0) != 'P') {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         var reader = new IsoIntervalReader(text);
         reader.read();
@@ -51,7 +51,7 @@ final class IsoIntervalReader {
                 continue;
             }
             if (isTime ? unit != '\0' && unit != ':' : unit != '\0' && unit != '-' && unit != 'T') {
-                throw BadDateTime.format();
+                throw DateTimeParseError.format();
             }
             if (isTime) {
                 timeWithoutUnits(unit, isFirst);
@@ -95,7 +95,7 @@ final class IsoIntervalReader {
             return;
         }
         if (!isFirst) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         sum.add(Unit.YEAR, value, fraction);
         if (after != '-') {
@@ -110,7 +110,7 @@ final class IsoIntervalReader {
             next = next();
         }
         if (next != '\0' && next != 'T') {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
     }
 
@@ -123,7 +123,7 @@ final class IsoIntervalReader {
             return;
         }
         if (!isFirst) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         sum.add(Unit.HOUR, value, fraction);
         if (after == '\0') {
@@ -138,18 +138,18 @@ final class IsoIntervalReader {
             next = next();
         }
         if (next != '\0') {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
     }
 
     private void number() {
         int end = NumberPrefixes.floatEnd(text, at);
         if (end == at) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         double number = Double.parseDouble(text.substring(at, end));
         if (number < -MAX || number > MAX) {
-            throw BadDateTime.overflow();
+            throw DateTimeParseError.overflow();
         }
         value = (long) number;
         fraction = number - value;

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.type.time;
 
-import static dev.mainstay.sql.type.time.TextFields.isDigit;
+import static dev.mainstay.sql.type.time.DateTimeTokens.isDigit;
 
 /// Numbers inside texts, read as C's library reads them.
 final class NumberPrefixes {
@@ -16,7 +16,7 @@ final class NumberPrefixes {
     static double fraction(String text, int at) {
         int end = DateReader.digits(text, at + 1);
         if (end < text.length()) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         int count = end - at - 1;
         if (count > EXACT_DIGITS) {

@@ -15,7 +15,7 @@ final class TimeCodec implements Codec {
         try {
             return SecondsPrecision.time(
                     DateTimeReader.time(text, formats).parts().timeOfDay(), typmod);
-        } catch (BadDateTime e) {
+        } catch (DateTimeParseError e) {
             throw e.about(text, "time");
         }
     }

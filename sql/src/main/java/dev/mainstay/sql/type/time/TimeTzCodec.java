@@ -20,7 +20,7 @@ final class TimeTzCodec implements Codec {
             var reader = DateTimeReader.time(text, formats);
             long time = SecondsPrecision.time(reader.parts().timeOfDay(), typmod);
             return new TimeTz(time, reader.secondsWest());
-        } catch (BadDateTime e) {
+        } catch (DateTimeParseError e) {
             throw e.about(text, "time with time zone");
         }
     }

@@ -22,7 +22,7 @@ final class TimestampCodec implements Codec {
         DateTimeReader reader;
         try {
             reader = DateTimeReader.dateTime(text, formats);
-        } catch (BadDateTime e) {
+        } catch (DateTimeParseError e) {
             throw e.about(text, hasZone ? "timestamp with time zone" : "timestamp");
         }
         return switch (reader.special()) {

@@ -14,8 +14,8 @@ public final class ZoneOffset {
     public static @Nullable Integer parse(String text) {
         try {
             return DateTimeReader.offset(text);
-        } catch (BadDateTime e) {
-            if (e.reason() == BadDateTime.Reason.FORMAT) {
+        } catch (DateTimeParseError e) {
+            if (e.reason() == DateTimeParseError.Reason.FORMAT) {
                 return null;
             }
             throw new SqlException(

@@ -40,6 +40,6 @@ class RegexTest {
         var matches = Regex.of("(a|b|ab)*", RegexOptions.DEFAULT).in(text);
 
         assertThat(matches.find(0)).isTrue();
-        assertThat(matches.group(matches.places(), 1)).isEqualTo("ab");
+        assertThat(matches.group(matches.offsets(), 1)).isEqualTo("ab");
     }
 }

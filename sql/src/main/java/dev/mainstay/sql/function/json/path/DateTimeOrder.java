@@ -18,7 +18,7 @@ final class DateTimeOrder {
     private DateTimeOrder() {}
 
     /// Null for types that have no common order.
-    static @Nullable Integer compare(PathItem.Moment a, PathItem.Moment b, PathExecution run) {
+    static @Nullable Integer compare(PathItem.DateTime a, PathItem.DateTime b, PathExecution run) {
         var x = a.moment();
         var y = b.moment();
         boolean isTime = isTime(x.type());

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class PathFunctions {
 
     /// A question: its arguments are value, path, variables, and whether errors are silent.
-    private record Question(
+    private record PathCall(
             CallSite call,
             Json value,
             JsonPath path,
@@ -29,8 +29,8 @@ public final class PathFunctions {
             boolean isSilent,
             boolean usesZone) {
 
-        static Question of(CallSite call, @Nullable Object[] a, boolean usesZone) {
-            return new Question(
+        static PathCall of(CallSite call, @Nullable Object[] a, boolean usesZone) {
+            return new PathCall(
                     call,
                     (Json) Objects.requireNonNull(a[0]),
                     (JsonPath) Objects.requireNonNull(a[1]),
@@ -64,26 +64,26 @@ public final class PathFunctions {
             var suffix = usesZone ? "_tz" : "";
             builtins.many(
                             "jsonb_path_exists" + suffix,
-                            (call, a) -> exists(Question.of(call, a, usesZone)))
+                            (call, a) -> exists(PathCall.of(call, a, usesZone)))
                     .many(
                             "jsonb_path_match" + suffix,
-                            (call, a) -> match(Question.of(call, a, usesZone)))
+                            (call, a) -> match(PathCall.of(call, a, usesZone)))
                     .rows(
                             "jsonb_path_query" + suffix,
                             (call, a) ->
                                     List.<@Nullable Object>copyOf(
-                                                    query(Question.of(call, a, usesZone)))
+                                                    query(PathCall.of(call, a, usesZone)))
                                             .iterator())
                     .many(
                             "jsonb_path_query_array" + suffix,
                             (call, a) -> {
-                                var found = query(Question.of(call, a, usesZone));
+                                var found = query(PathCall.of(call, a, usesZone));
                                 return new Json.Array(found.toArray(Json[]::new));
                             })
                     .many(
                             "jsonb_path_query_first" + suffix,
                             (call, a) -> {
-                                var found = query(Question.of(call, a, usesZone));
+                                var found = query(PathCall.of(call, a, usesZone));
                                 return found.isEmpty() ? null : found.getFirst();
                             });
         }
@@ -91,12 +91,12 @@ public final class PathFunctions {
                 .two("jsonb_path_match_opr", (call, a, b) -> match(silent(call, a, b)));
     }
 
-    private static Question silent(CallSite call, @Nullable Object value, @Nullable Object path) {
+    private static PathCall silent(CallSite call, @Nullable Object value, @Nullable Object path) {
         @Nullable Object[] arguments = {value, path, null, true};
-        return Question.of(call, arguments, false);
+        return PathCall.of(call, arguments, false);
     }
 
-    private static @Nullable Boolean exists(Question question) {
+    private static @Nullable Boolean exists(PathCall question) {
         var run = question.run();
         try {
             return run.exists(question.path.root());
@@ -108,7 +108,7 @@ public final class PathFunctions {
         }
     }
 
-    private static List<Json> query(Question question) {
+    private static List<Json> query(PathCall question) {
         var found = new CheckedList<Json>();
         try {
             collect(question, question.run(), found);
@@ -120,7 +120,7 @@ public final class PathFunctions {
         return found;
     }
 
-    private static void collect(Question question, PathExecution run, List<Json> found) {
+    private static void collect(PathCall question, PathExecution run, List<Json> found) {
         run.find(
                 question.path.root(),
                 item -> {
@@ -129,7 +129,7 @@ public final class PathFunctions {
                 });
     }
 
-    private static @Nullable Boolean match(Question question) {
+    private static @Nullable Boolean match(PathCall question) {
         var found = query(question);
         if (found.size() == 1) {
             if (found.getFirst() instanceof Json.Bool answer) {
@@ -150,7 +150,7 @@ public final class PathFunctions {
     private static Json json(PathItem item) {
         return switch (item) {
             case PathItem.Value(var json) -> json;
-            case PathItem.Moment(var moment) -> {
+            case PathItem.DateTime(var moment) -> {
                 var value = moment.value();
                 yield new Json.Text(
                         switch (moment.type()) {

@@ -9,7 +9,7 @@ sealed interface PathItem {
 
     record Value(Json json) implements PathItem {}
 
-    record Moment(StandardDateTime moment) implements PathItem {}
+    record DateTime(StandardDateTime moment) implements PathItem {}
 
     static PathItem of(Json json) {
         Interrupts.check();

@@ -65,7 +65,7 @@ final class PathMethods {
 
     private static String type(PathItem item) {
         return switch (item) {
-            case PathItem.Moment(var moment) -> TypeNames.format(Types.get(moment.type()));
+            case PathItem.DateTime(var moment) -> TypeNames.format(Types.get(moment.type()));
             case PathItem.Value(var json) ->
                     switch (json) {
                         case Json.Null _ -> "null";
@@ -151,11 +151,11 @@ final class PathMethods {
         }
         var template = dateTime.template();
         if (template != null) {
-            return new PathItem.Moment(StandardDateTime.parse(text, template));
+            return new PathItem.DateTime(StandardDateTime.parse(text, template));
         }
         for (var known : TEMPLATES) {
             try {
-                return new PathItem.Moment(StandardDateTime.parse(text, known));
+                return new PathItem.DateTime(StandardDateTime.parse(text, known));
             } catch (SqlException _) {
                 // The next template may fit.
             }

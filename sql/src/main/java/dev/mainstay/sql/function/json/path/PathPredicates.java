@@ -157,7 +157,7 @@ final class PathPredicates {
     }
 
     private @Nullable Boolean compare(Operator operator, PathItem a, PathItem b) {
-        if (a instanceof PathItem.Moment x && b instanceof PathItem.Moment y) {
+        if (a instanceof PathItem.DateTime x && b instanceof PathItem.DateTime y) {
             var order = DateTimeOrder.compare(x, y, run);
             return order == null ? null : (Boolean) holds(operator, order);
         }

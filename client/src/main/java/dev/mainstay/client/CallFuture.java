@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <A> the protobuf response
 /// @param <R> the result that the application gets
-abstract class Pending<A, R> extends CompletableFuture<R> implements Receiver<A> {
+abstract class CallFuture<A, R> extends CompletableFuture<R> implements Receiver<A> {
 
     // Set by the thread that starts the call, read by the one that cancels.
     private volatile @Nullable UnaryCall<?, ?> call;
@@ -21,19 +21,19 @@ abstract class Pending<A, R> extends CompletableFuture<R> implements Receiver<A>
     abstract R convert(A answer, NodeConnection from);
 
     MainstayException convert(CallFailure fault) {
-        return Faults.of(fault);
+        return Exceptions.of(fault);
     }
 
     /// Disposes of a result that arrived after the caller had given up.
-    void unclaimed(R result) {}
+    void discard(R result) {}
 
-    void give(R result) {
+    void deliver(R result) {
         if (!complete(result)) {
-            unclaimed(result);
+            discard(result);
         }
     }
 
-    final void runs(UnaryCall<?, ?> started) {
+    final void attach(UnaryCall<?, ?> started) {
         call = started;
         if (isCancelled()) {
             started.cancel();
@@ -43,7 +43,7 @@ abstract class Pending<A, R> extends CompletableFuture<R> implements Receiver<A>
     @Override
     public void answered(A answer, NodeConnection from) {
         try {
-            give(convert(answer, from));
+            deliver(convert(answer, from));
         } catch (MainstayException e) {
             completeExceptionally(e);
         }

@@ -10,14 +10,14 @@ import dev.mainstay.sql.type.Types;
 import org.jspecify.annotations.Nullable;
 
 /// Splits a qualified name into its identifiers, for `parse_ident`.
-final class NameParts {
+final class IdentifierSplitter {
 
     private final String name;
     private final boolean isStrict;
     private int at;
 
     /// @param isStrict whether text after the name is an error
-    NameParts(String name, boolean isStrict) {
+    IdentifierSplitter(String name, boolean isStrict) {
         this.name = name;
         this.isStrict = isStrict;
     }

@@ -7,7 +7,7 @@ import java.time.zone.ZoneRules;
 import java.util.Arrays;
 
 /// A zone's rules as the Java runtime knows them, with the past laid out for fast search.
-final class RuntimeRules implements Zone.Rules {
+final class JdkZoneRules implements Zone.Rules {
 
     private final ZoneRules rules;
     private final ZoneAbbreviations abbreviations;
@@ -15,7 +15,7 @@ final class RuntimeRules implements Zone.Rules {
     private final Span[] spans;
 
     /// @param isPlace whether the time before the first change was a place's own mean time
-    RuntimeRules(ZoneRules rules, ZoneAbbreviations abbreviations, boolean isPlace) {
+    JdkZoneRules(ZoneRules rules, ZoneAbbreviations abbreviations, boolean isPlace) {
         this.rules = rules;
         this.abbreviations = abbreviations;
         var transitions = rules.getTransitions();

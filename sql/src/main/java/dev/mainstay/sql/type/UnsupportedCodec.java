@@ -3,7 +3,7 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.error.SqlException;
 
 /// The codec of a type that is in the catalog but not implemented. Every operation throws 0A000.
-record UnbuiltCodec(String type) implements Codec {
+record UnsupportedCodec(String type) implements Codec {
 
     private SqlException unsupported() {
         return SqlException.unsupported("type " + type);

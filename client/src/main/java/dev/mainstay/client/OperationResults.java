@@ -4,9 +4,9 @@ import dev.mainstay.client.proto.ResponseOp;
 import java.util.List;
 
 /// Converts the protobuf responses of a transaction's operations to [OperationResult]s.
-final class OperationAnswers {
+final class OperationResults {
 
-    private OperationAnswers() {}
+    private OperationResults() {}
 
     static List<OperationResult> of(List<ResponseOp> wire, String node) {
         return wire.stream().map(one -> of(one, node)).toList();

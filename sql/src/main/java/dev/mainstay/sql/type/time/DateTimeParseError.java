@@ -6,7 +6,7 @@ import java.io.Serial;
 
 /// Why a text is no date, time or interval. Stays inside this package: whoever knows the text and
 /// the type makes it an [SqlException].
-final class BadDateTime extends RuntimeException {
+final class DateTimeParseError extends RuntimeException {
 
     @Serial private static final long serialVersionUID = 1;
 
@@ -21,25 +21,25 @@ final class BadDateTime extends RuntimeException {
 
     private final Reason reason;
 
-    private BadDateTime(Reason reason) {
+    private DateTimeParseError(Reason reason) {
         super(null, null, false, false);
         this.reason = reason;
     }
 
-    static BadDateTime format() {
-        return new BadDateTime(Reason.FORMAT);
+    static DateTimeParseError format() {
+        return new DateTimeParseError(Reason.FORMAT);
     }
 
-    static BadDateTime overflow() {
-        return new BadDateTime(Reason.FIELD_OVERFLOW);
+    static DateTimeParseError overflow() {
+        return new DateTimeParseError(Reason.FIELD_OVERFLOW);
     }
 
-    static BadDateTime monthDay() {
-        return new BadDateTime(Reason.MONTH_DAY_OVERFLOW);
+    static DateTimeParseError monthDay() {
+        return new DateTimeParseError(Reason.MONTH_DAY_OVERFLOW);
     }
 
-    static BadDateTime zone() {
-        return new BadDateTime(Reason.ZONE_OVERFLOW);
+    static DateTimeParseError zone() {
+        return new DateTimeParseError(Reason.ZONE_OVERFLOW);
     }
 
     Reason reason() {
@@ -48,7 +48,8 @@ final class BadDateTime extends RuntimeException {
 
     SqlException aboutInterval(String text) {
         boolean isField = reason == Reason.FIELD_OVERFLOW;
-        return (isField ? new BadDateTime(Reason.INTERVAL_OVERFLOW) : this).about(text, "interval");
+        return (isField ? new DateTimeParseError(Reason.INTERVAL_OVERFLOW) : this)
+                .about(text, "interval");
     }
 
     SqlException about(String text, String type) {

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A text split into fields that look like a number, a date, a time and so on. Letters are lower
 /// case, blanks and other punctuation are gone.
-final class TextFields {
+final class DateTimeTokens {
 
     enum Kind {
         NUMBER,
@@ -30,12 +30,12 @@ final class TextFields {
     private final @Nullable String[] fields = new @Nullable String[COUNT_MAX];
     private final Kind[] kinds = new Kind[COUNT_MAX];
 
-    private TextFields(String text) {
+    private DateTimeTokens(String text) {
         this.text = text;
     }
 
-    static TextFields of(String text) {
-        var fields = new TextFields(text);
+    static DateTimeTokens of(String text) {
+        var fields = new DateTimeTokens(text);
         fields.split();
         return fields;
     }
@@ -60,7 +60,7 @@ final class TextFields {
                 continue;
             }
             if (count == COUNT_MAX) {
-                throw BadDateTime.format();
+                throw DateTimeParseError.format();
             }
             if (isDigit(c)) {
                 int from = at;
@@ -77,7 +77,7 @@ final class TextFields {
             } else if (c > ' ' && c < 127) {
                 at++;
             } else {
-                throw BadDateTime.format();
+                throw DateTimeParseError.format();
             }
         }
     }
@@ -89,7 +89,7 @@ final class TextFields {
     private void add(Kind kind, String field) {
         length += field.length() + 1;
         if (length > LENGTH_MAX) {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
         kinds[count] = kind;
         fields[count++] = kind == Kind.NUMBER || kind == Kind.TIME ? field : lower(field);
@@ -174,7 +174,7 @@ final class TextFields {
             }
             add(Kind.SIGNED, sign + text.substring(from, at));
         } else {
-            throw BadDateTime.format();
+            throw DateTimeParseError.format();
         }
     }
 

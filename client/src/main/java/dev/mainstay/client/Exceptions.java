@@ -4,7 +4,7 @@ import dev.mainstay.client.internal.CallFailure;
 import java.util.Set;
 
 /// Converts a failed call into the exception that the application catches.
-final class Faults {
+final class Exceptions {
 
     /// The errors that can be the stored result of a transaction.
     private static final Set<Class<? extends MainstayException>> VERDICTS =
@@ -17,10 +17,10 @@ final class Faults {
                     InvalidRequestException.class,
                     TransactionAbortedException.class);
 
-    private Faults() {}
+    private Exceptions() {}
 
     static MainstayException of(CallFailure fault) {
-        return fault.isFinal() ? decided(fault) : undecided(fault);
+        return fault.isFinal() ? definite(fault) : indefinite(fault);
     }
 
     /// Converts the failure of a transaction. An uncertain outcome becomes an exception that
@@ -29,7 +29,9 @@ final class Faults {
         // An earlier attempt may have been executed, and this response does not settle that.
         if (fault.maybeExecuted() && !(fault.isFinal() && isVerdict(fault))) {
             return new OutcomeUnknownException(
-                    "outcome of transaction " + id + " unknown: " + story(fault), id, cause(fault));
+                    "outcome of transaction " + id + " unknown: " + describeAttempts(fault),
+                    id,
+                    cause(fault));
         }
         return of(fault);
     }
@@ -41,25 +43,25 @@ final class Faults {
             // Each node has its own limit on operations.
             return false;
         }
-        return VERDICTS.contains(decided(fault).getClass());
+        return VERDICTS.contains(definite(fault).getClass());
     }
 
     static boolean isExpired(CallFailure fault) {
         return fault.isFinal() && fault.says("expired");
     }
 
-    private static MainstayException undecided(CallFailure fault) {
+    private static MainstayException indefinite(CallFailure fault) {
         if (fault.isClosed()) {
             return new ClosedException(fault.maybeExecuted(), cause(fault));
         }
-        var story = story(fault);
+        var story = describeAttempts(fault);
         if (fault.leaderMissing() && !fault.maybeExecuted()) {
             return new NoLeaderException("no leader: " + story, cause(fault));
         }
         return new UnavailableException("no answer: " + story, fault.maybeExecuted(), cause(fault));
     }
 
-    private static MainstayException decided(CallFailure fault) {
+    private static MainstayException definite(CallFailure fault) {
         var text = fault.text();
         var cause = cause(fault);
         if (text.contains("lease not found")) {
@@ -90,16 +92,16 @@ final class Faults {
                             ? new LeaseExistsException(text, cause)
                             : new RefusedException(text, cause);
             case NOT_FOUND, PERMISSION_DENIED, UNAUTHENTICATED -> new RefusedException(text, cause);
-            default -> new MainstayException(story(fault), cause);
+            default -> new MainstayException(describeAttempts(fault), cause);
         };
     }
 
-    private static String story(CallFailure fault) {
+    private static String describeAttempts(CallFailure fault) {
         return "%d attempts, the last at %s: %s"
-                .formatted(fault.attempts(), fault.node(), said(fault));
+                .formatted(fault.attempts(), fault.node(), message(fault));
     }
 
-    private static String said(CallFailure fault) {
+    private static String message(CallFailure fault) {
         var status = fault.status();
         return fault.text().isEmpty() ? status.getCode().name() : fault.text();
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param timeout the time from the start of a call to its deadline
 /// @param pin the only node to ask, or null for any
 /// @param tokens receives the revision of every response
-record Calls(
+record CallContext(
         ClusterConnection cluster,
         Duration timeout,
         @Nullable NodeConnection pin,
@@ -36,12 +36,12 @@ record Calls(
     }
 
     /// Registers a call under an id that the application chose. Returns true if nothing can have
-    /// been executed under that id before. The call must finish with [#ends].
+    /// been executed under that id before. The call must finish with [#endCall].
     boolean isFirstUse(TransactionId id) {
         return isMadeHere(id) && cluster.unsentIds().take(id.low());
     }
 
-    void ends(TransactionId id, boolean isMaybeCarriedOut) {
+    void endCall(TransactionId id, boolean isMaybeCarriedOut) {
         if (isMadeHere(id)) {
             cluster.unsentIds().end(id.low(), isMaybeCarriedOut);
         }
@@ -51,19 +51,19 @@ record Calls(
         return id.high() == cluster.idStream();
     }
 
-    void saw(long revision) {
-        cluster.revisions().saw(revision);
+    void observeRevision(long revision) {
+        cluster.revisions().observe(revision);
         tokens.accept(revision);
     }
 
     /// Sends `message`, and completes `pending` with the result.
-    <Q, A, P extends Pending<A, ?>> P start(RpcMethod<Q, A> method, Q message, P pending) {
+    <Q, A, P extends CallFuture<A, ?>> P start(RpcMethod<Q, A> method, Q message, P pending) {
         return start(method, message, deadline(), pending);
     }
 
-    <Q, A, P extends Pending<A, ?>> P start(
+    <Q, A, P extends CallFuture<A, ?>> P start(
             RpcMethod<Q, A> method, Q message, long deadline, P pending) {
-        pending.runs(cluster.start(method, message, deadline, pin, pending));
+        pending.attach(cluster.start(method, message, deadline, pin, pending));
         return pending;
     }
 }
