@@ -102,7 +102,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
             TriggerEvent event,
             @Nullable PgRecord before,
             @Nullable PgRecord now,
-            @Nullable Changes changes) {
+            @Nullable TransitionTables changes) {
         if (trigger.suppressesRedundantUpdates()) {
             return suppressRedundantUpdate(trigger, event, before, now);
         }

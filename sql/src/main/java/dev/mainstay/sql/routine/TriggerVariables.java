@@ -4,7 +4,7 @@ import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Trigger;
-import dev.mainstay.sql.function.TriggerCalls.TransitionTables;
+import dev.mainstay.sql.function.TriggerCalls;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
@@ -64,7 +64,7 @@ final class TriggerVariables {
             TriggerEvent event,
             @Nullable PgRecord before,
             @Nullable PgRecord now,
-            @Nullable Changes changes) {
+            TriggerCalls.@Nullable TransitionTables changes) {
         var schema = catalog.namespace(table.namespace());
         var arguments = trigger.arguments();
         var list =
@@ -96,7 +96,8 @@ final class TriggerVariables {
         return all;
     }
 
-    private static @Nullable Object[] tables(Trigger trigger, @Nullable Changes changes) {
+    private static @Nullable Object[] tables(
+            Trigger trigger, TriggerCalls.@Nullable TransitionTables changes) {
         if (changes == null || !trigger.hasTransitionTables()) {
             return new Object[0];
         }
