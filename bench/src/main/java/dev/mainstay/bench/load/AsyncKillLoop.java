@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.HdrHistogram.Histogram;
 
-/// `bench/killloop off`: what `synchronous_commit = off` gains when the nodes are apart, and what
-/// it loses when the leader is killed. What is lost must be the end of what that leader has
-/// acknowledged, listed in `ha.lost_commits`, and never read by anybody.
+/// `bench/killloop off`: measures what `synchronous_commit = off` gains with latency between the
+/// nodes, and what it loses when the leader is killed. Lost commits must be the last ones that the
+/// leader acknowledged, must be listed in `ha.lost_commits`, and must never have been read.
 public final class AsyncKillLoop {
 
     private static final Map<String, String> OPTIONS =
@@ -225,7 +225,7 @@ public final class AsyncKillLoop {
         return unlisted + misreported + holes + vanished == 0 && !lost.isEmpty() && !read.isEmpty();
     }
 
-    /// Whether a row is there that was begun after one had been acknowledged that is not.
+    /// Returns true if a surviving row was begun after a lost row had been acknowledged.
     private static boolean hasHole(List<Row> rows, Set<Long> kept) {
         var lost = rows.stream().filter(row -> !kept.contains(row.id())).toList();
         return rows.stream()

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Programs that use a cluster while somebody changes it: each waits for its answer, and none shall
-/// fail. Runs until its standard input ends, then says how many calls there were.
+/// Clients that use a cluster while an operator changes it. Each waits for its response, and no
+/// call may fail. The program runs until its standard input ends, then prints the number of calls.
 public final class Callers {
 
     private static final Map<String, String> OPTIONS =

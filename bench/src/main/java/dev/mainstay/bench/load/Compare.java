@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// `bench/compare`: the same load on three nodes of etcd and three of Mainstay, in turns, on this
-/// machine; a table of medians and a verdict against the bars.
+/// `bench/compare`: runs the same load on three etcd nodes and three Mainstay nodes on this
+/// machine, and prints the medians and a verdict against the targets.
 ///
-/// Both clusters run all the time, so each round sees the same neighbours; rounds alternate, so a
-/// slow minute of the machine hits both.
+/// Both clusters run all the time, so each round has the same background load. Their rounds
+/// alternate, so a slow minute of the machine affects both.
 public final class Compare {
 
     private static final int NODES = 3;

@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a number of calls in flight for a time: a closed loop.
+/// A closed-loop load generator, which keeps a fixed number of calls in flight.
 ///
-/// Its fields are touched on the event loop only, where the channels' callbacks run as well.
+/// Its fields are used only on the event loop, where the channels' callbacks also run.
 final class Generator {
 
     private static final long SLOWEST_NANOS = TimeUnit.SECONDS.toNanos(60);

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The same questions asked by jetcd, in a process of its own: what an application sees that uses
-/// etcd's Java client as it comes. Connects to all nodes, as applications do.
+/// Runs the same load through jetcd with its defaults, in a separate process, to show what an
+/// application would see. Like an application, it connects to all nodes.
 public final class Jetcd {
 
     private static final int IN_FLIGHT = 64;

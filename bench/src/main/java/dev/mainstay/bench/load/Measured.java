@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 
-/// What one phase came to.
+/// The result of one phase.
 ///
-/// @param latencies nanoseconds
-/// @param wrong answers and errors that are not what was asked for, by kind
-/// @param ownCpu processor time of the generator
-/// @param serverCpu processor time of all the nodes
+/// @param latencies in nanoseconds
+/// @param wrong the unexpected responses and errors, by kind
+/// @param ownCpu the generator's CPU time
+/// @param serverCpu the CPU time of all nodes
 record Measured(
         long calls,
         Duration time,

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SynchronizedHistogram;
 
-/// Starts nodes again. One counts as living from when it tells a load balancer so; the next leader
-/// may be killed before that, while clients find it starting. One thread only.
+/// Restarts nodes. A node counts as alive once it reports that to a load balancer. The next leader
+/// may be killed before then, while clients find the node still starting. Used by one thread.
 final class NodeRestarts {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -2,7 +2,7 @@ package dev.mainstay.bench.load;
 
 import java.util.List;
 
-/// One kind of load: what is asked, how many calls at a time, at which nodes.
+/// One kind of load: the operation, the number of calls in flight, and the nodes that receive them.
 record Phase(String name, Operation operation, int inFlight, Through through) {
 
     enum Operation {

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Looks at what one node holds on to. Confined to the thread of [Soak].
+/// Samples one node's memory, file handles and disk use. Confined to the thread of [Soak].
 final class Sampler {
 
     private static final Duration JCMD = Duration.ofSeconds(20);
@@ -31,7 +31,7 @@ final class Sampler {
         heap = new Series("node %d, heap after collection, bytes".formatted(node), 0.10);
         resident = new Series("node %d, resident memory, bytes".formatted(node), 0.10);
         files = new Series("node %d, open files".formatted(node), 0.10);
-        // A saw: files are merged and logs purged in steps.
+        // Disk use is a sawtooth, because files are compacted and logs are purged in steps.
         disk = new Series("node %d, disk, bytes".formatted(node), 0.25);
     }
 

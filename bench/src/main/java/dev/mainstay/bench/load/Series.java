@@ -3,10 +3,10 @@ package dev.mainstay.bench.load;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One figure of one node over time, and whether it grows. Confined to one thread.
+/// A time series of one metric of one node, with a test for growth. Confined to one thread.
 ///
-/// The first third is left out: caches fill and compilers work. A line is fitted to the rest; the
-/// figure is flat if the line rises by no more than a part of its mean over that time.
+/// The first third is ignored as warm-up. A line is fitted to the rest, and the metric is flat if
+/// the line rises by no more than a given fraction of its mean.
 final class Series {
 
     private static final int ENOUGH = 9;

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/// Compares what the writers were told with what is stored. Used once, after the writers have
+/// Compares the writers' acknowledgements with the stored data. Used once, after the writers have
 /// ended.
 final class WriteAudit {
 

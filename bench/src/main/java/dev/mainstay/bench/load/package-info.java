@@ -1,7 +1,14 @@
-/// Load on whole clusters, from outside: how fast, how dear, and what survives a fault.
+/// Load tools that drive whole clusters from outside, and measure throughput, CPU cost and what
+/// survives a fault.
 ///
-/// The measuring loop is confined to one event loop; everything else blocks its caller. Must never
-/// count an answer that it has not looked at.
+/// The measuring loop is confined to one event loop, and everything else blocks its caller. A
+/// response is never counted without being checked.
+///
+/// - `bench/compare`: [Compare], [CompareSql], [Target], [Generator], [Phase], [ComparisonReport].
+/// - `bench/killloop`: [KillLoop], [SqlKillLoop], [AsyncKillLoop], their writers and readers, and
+///   [WriteAudit].
+/// - `bench/soak`: [Soak], [MixedLoad], [Sampler], [Series].
+/// - `bench/rolling`: [Callers], [SqlCallers].
 @NullMarked
 package dev.mainstay.bench.load;
 

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// The greatest revision that anybody had been told, at any moment of a history. Immutable.
+/// The highest revision that any client had received, at each point of a history. Immutable.
 final class AcknowledgedRevisions {
 
     /// @param event the answer that told it; -1 if there was none yet

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Enough was answered that the other verdicts mean something.
+/// Checks that enough calls got a response for the other verdicts to mean something.
 ///
-/// Of each function, at least a share of the calls got an answer: an acknowledgement or the store's
-/// own "no" (a comparison that did not hold, a conflict, a refusal). And, if the history lasts long
-/// enough, each node that was asked for reads by name gave a number of them: the fewer, the less
-/// time it was without a fault.
+/// For each function, a minimum share of the calls must get a response: an acknowledgement or a
+/// definite refusal (a failed comparison, a conflict, a rejection). If the history is long enough,
+/// each node that reads were pinned to must also have served a minimum number of them. That minimum
+/// shrinks with the time that the node spent under faults.
 public final class Availability implements Checker {
 
     // Fewer calls of a function say nothing.
@@ -42,12 +42,12 @@ public final class Availability implements Checker {
         this.longEnough = longEnough;
     }
 
-    /// The bars under faults, where some clients do nothing but read at one node.
+    /// Returns the thresholds for workloads in which some clients only read from one node.
     public static Availability ofReaders() {
         return new Availability(30, 100, Duration.ofSeconds(60), PAUSE);
     }
 
-    /// The bars under faults, for all others.
+    /// Returns the thresholds for all other workloads.
     public static Availability ofCalls() {
         return new Availability(30, 0, Duration.ZERO, PAUSE);
     }

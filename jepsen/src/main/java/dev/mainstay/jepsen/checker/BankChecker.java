@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Transfers between accounts: each is there wholly or not at all, in every read of every node.
+/// Checks that every read on every node sees each bank transfer either completely or not at all.
 ///
 /// Calls: `transfer` of `[id, from, to, amount, version of from, version of to]`, `read` of
 /// `[[balance, …], [version, …]]`, and at the end `ledger` of `[transfer, …]` from each node. A
-/// `strict` read shows everything that anybody was told before it began; any other may be old, but
-/// one client never sees the past after the present.
+/// `strict` read must show everything that any client saw before it began. Other reads may be
+/// stale, but one client's reads never go back in time.
 public final class BankChecker implements Checker {
 
     private final int accounts;

@@ -6,11 +6,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The accounts of a bank as its ledger tells them: every state that each of them ever had.
-/// Immutable.
+/// Every state that each account ever had, reconstructed from the ledger. Immutable.
 ///
-/// Each transfer counts the versions of its two accounts up, so a read that shows versions can be
-/// held to one state exactly.
+/// Each transfer increments the versions of its two accounts, so a read that shows versions can be
+/// checked against exactly one state.
 final class BankLedger {
 
     /// A row of the ledger, which is what a transfer is in a history too.
@@ -86,7 +85,7 @@ final class BankLedger {
         return states;
     }
 
-    /// Why no moment had these balances together; empty if one had.
+    /// Explains why these balances never existed together, or returns the empty string if they did.
     String objection(long[] balances, long[] versions) {
         for (var account = 0; account < versions.length; account++) {
             var states = accounts.get(account);

@@ -2,7 +2,7 @@ package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.history.RunHistory;
 
-/// A judge of one promise.
+/// Checks a history against one guarantee.
 public interface Checker {
 
     /// One word, such as `linearizable`.

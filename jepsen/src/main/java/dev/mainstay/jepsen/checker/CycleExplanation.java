@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Says in words by which micro-operations a cycle is known.
+/// Explains a cycle in words, by the micro-operations behind its edges.
 final class CycleExplanation {
 
     private static final int SHOWN_ELEMENTS = 6;

@@ -8,11 +8,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the cycles of a graph of dependencies and gives them their names. Used once, by one
+/// Finds the cycles of a dependency graph, and classifies them as anomalies. Used once, by one
 /// thread.
 ///
-/// Whether there is a forbidden cycle is decided exactly, in linear time. Of each knot of them one
-/// is shown, of the plainest kind: the fewest sorts of edges, then few of them.
+/// Whether a forbidden cycle exists is decided exactly, in linear time. One cycle is reported per
+/// strongly connected component: the one with the fewest kinds of edges, and then a short one.
 final class Cycles {
 
     /// One edge of a cycle between transactions.
@@ -25,7 +25,7 @@ final class Cycles {
     // So many first edges are tried for a short cycle; for one with a single RW edge all are, until
     // this many edges were looked at.
     private static final int TRIES_MAX = 32;
-    private static final long LOOKS_MAX = 50_000_000;
+    private static final long EDGE_VISITS_MAX = 50_000_000;
 
     private static final int VERSIONS = DependencyGraph.WW | DependencyGraph.PASS;
     private static final int INFORMATION = VERSIONS | DependencyGraph.WR;
@@ -35,18 +35,18 @@ final class Cycles {
     private final Predicate<String> isForbidden;
     private final List<Cycle> found = new ArrayList<>();
     private final Map<String, Long> allowed = new TreeMap<>();
-    // Nodes of cycles already found: a larger knot around them says nothing new.
-    private final BitSet told = new BitSet();
-    private long looksLeft = LOOKS_MAX;
+    // The nodes of cycles already reported. A larger component around them adds nothing.
+    private final BitSet reported = new BitSet();
+    private long edgeVisitsLeft = EDGE_VISITS_MAX;
 
     Cycles(DependencyGraph graph, Predicate<String> isForbidden) {
         this.graph = graph;
         this.isForbidden = isForbidden;
         for (int order : new int[] {0, DependencyGraph.PROCESS, DependencyGraph.REALTIME}) {
-            look(VERSIONS | order, false);
-            look(INFORMATION | order, false);
-            look(ALL | order, true);
-            look(ALL | order, false);
+            findCycles(VERSIONS | order, false);
+            findCycles(INFORMATION | order, false);
+            findCycles(ALL | order, true);
+            findCycles(ALL | order, false);
         }
     }
 
@@ -59,16 +59,16 @@ final class Cycles {
         return allowed;
     }
 
-    private void look(int kinds, boolean isSpaced) {
-        var knots = new StronglyConnectedComponents(graph, kinds, isSpaced);
-        for (var knot : knots.all()) {
-            if (isTold(knot)) {
+    private void findCycles(int kinds, boolean isSpaced) {
+        var components = new StronglyConnectedComponents(graph, kinds, isSpaced);
+        for (var component : components.all()) {
+            if (isReported(component)) {
                 continue;
             }
-            var cycle = named(plainest(knots, knot, kinds, isSpaced));
+            var cycle = named(plainest(components, component, kinds, isSpaced));
             if (isForbidden.test(cycle.name())) {
                 found.add(cycle);
-                cycle.steps().forEach(step -> told.set(step.from()));
+                cycle.steps().forEach(step -> reported.set(step.from()));
             } else if (cycle.name().endsWith(suffix(kinds))) {
                 allowed.merge(cycle.name(), 1L, Long::sum);
             }
@@ -82,9 +82,9 @@ final class Cycles {
         return (kinds & DependencyGraph.PROCESS) != 0 ? "-process" : "";
     }
 
-    private boolean isTold(int[] knot) {
-        for (int state : knot) {
-            if (told.get(state / 2)) {
+    private boolean isReported(int[] component) {
+        for (int state : component) {
+            if (reported.get(state / 2)) {
                 return true;
             }
         }
@@ -92,20 +92,20 @@ final class Cycles {
     }
 
     private List<Integer> plainest(
-            StronglyConnectedComponents knots, int[] knot, int kinds, boolean isSpaced) {
+            StronglyConnectedComponents components, int[] component, int kinds, boolean isSpaced) {
         if (isSpaced) {
-            var single = single(knots, knot, kinds);
+            var single = single(components, component, kinds);
             if (!single.isEmpty()) {
                 return single;
             }
         }
-        var edges = knots.edges(knot, DependencyGraph.RW);
+        var edges = components.edges(component, DependencyGraph.RW);
         if (edges.isEmpty()) {
-            edges = knots.edges(knot, kinds);
+            edges = components.edges(component, kinds);
         }
         List<Integer> shortest = List.of();
         for (int edge : edges.subList(0, Math.min(TRIES_MAX, edges.size()))) {
-            var cycle = knots.cycle(edge, kinds);
+            var cycle = components.cycle(edge, kinds);
             if (!cycle.isEmpty() && (shortest.isEmpty() || cycle.size() < shortest.size())) {
                 shortest = cycle;
             }
@@ -115,18 +115,19 @@ final class Cycles {
     }
 
     /// A cycle with one RW edge.
-    private List<Integer> single(StronglyConnectedComponents knots, int[] knot, int kinds) {
+    private List<Integer> single(
+            StronglyConnectedComponents components, int[] component, int kinds) {
         List<Integer> shortest = List.of();
         int foundCount = 0;
-        for (int edge : knots.edges(knot, DependencyGraph.RW)) {
-            long before = knots.looked();
-            var cycle = knots.cycle(edge, kinds & ~DependencyGraph.RW);
-            looksLeft -= knots.looked() - before;
+        for (int edge : components.edges(component, DependencyGraph.RW)) {
+            long before = components.edgesVisited();
+            var cycle = components.cycle(edge, kinds & ~DependencyGraph.RW);
+            edgeVisitsLeft -= components.edgesVisited() - before;
             if (!cycle.isEmpty() && (shortest.isEmpty() || cycle.size() < shortest.size())) {
                 shortest = cycle;
             }
             foundCount += cycle.isEmpty() ? 0 : 1;
-            if (foundCount == TRIES_MAX || looksLeft < 0) {
+            if (foundCount == TRIES_MAX || edgeVisitsLeft < 0) {
                 break;
             }
         }

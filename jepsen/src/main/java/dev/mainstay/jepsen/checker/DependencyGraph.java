@@ -12,29 +12,30 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Which transaction came before which, and by what it is known.
+/// The dependency graph of a history's transactions, as in Adya's and Elle's work.
 ///
-/// Nodes are the committed transactions, and one more for each key with appends that nobody saw:
-/// all who saw its last version lead there by [#WW] or [#RW], and from there [#PASS] leads to the
-/// unseen. So the number of edges grows with the history, not with its square.
+/// The nodes are the committed transactions, plus one for each key with appends that no read saw.
+/// Every transaction that saw the key's last version has a [#WW] or [#RW] edge to that node, and
+/// [#PASS] edges lead from it to the unseen appends. This keeps the number of edges linear in the
+/// history.
 final class DependencyGraph {
 
-    /// The next version of a key is the other's.
+    /// The target wrote the version of a key that follows the source's.
     static final int WW = 1;
 
-    /// The other read what the one had appended.
+    /// The target read what the source had appended.
     static final int WR = 2;
 
-    /// The one read a version, and the other appended the next.
+    /// The source read a version, and the target appended the next.
     static final int RW = 4;
 
     /// Ends what another edge began.
     static final int PASS = 8;
 
-    /// The same client called one after the other.
+    /// The same client ran the source and then the target.
     static final int PROCESS = 16;
 
-    /// The one was acknowledged before the other began.
+    /// The source was acknowledged before the target began.
     static final int REALTIME = 32;
 
     /// Of those who both saw the last version of a key and appended to it unseen, this many are

@@ -3,8 +3,8 @@ package dev.mainstay.jepsen.checker;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Looks into the values of events: trees of lists, texts and numbers. A path is the place in each
-/// list on the way down.
+/// Reads the values of events, which are trees of lists, strings and numbers. A path is the index
+/// in each nested list.
 final class EventValues {
 
     private EventValues() {}

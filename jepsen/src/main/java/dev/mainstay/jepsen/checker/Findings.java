@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What a checker has found so far: of each name the first few anomalies, and how many in all. For
-/// one thread.
+/// Collects a checker's anomalies: the first few of each name, and their total number. Used by one
+/// thread.
 final class Findings {
 
     private static final int KEPT_PER_NAME = 5;

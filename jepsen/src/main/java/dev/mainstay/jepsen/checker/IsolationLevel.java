@@ -2,17 +2,17 @@ package dev.mainstay.jepsen.checker;
 
 import java.util.Set;
 
-/// What a store claims of its transactions, and so which anomalies convict it.
+/// The isolation level that a store claims, which determines the forbidden anomalies.
 ///
-/// A cycle that needs the order of one client, or the order of acknowledgement and beginning, has a
-/// name with `-process` or `-realtime` at its end.
+/// The name of a cycle that needs one client's order, or real-time order, ends in `-process` or
+/// `-realtime`.
 public enum IsolationLevel {
     READ_COMMITTED,
     /// Every transaction reads one state, and of two that change the same thing, one must have seen
     /// the other.
     SNAPSHOT,
     SERIALIZABLE,
-    /// In an order that everybody's clock could confirm.
+    /// Serializable in an order that agrees with real time.
     STRICT_SERIALIZABLE;
 
     private static final Set<String> ALWAYS =

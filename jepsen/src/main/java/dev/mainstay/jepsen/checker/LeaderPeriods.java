@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The times during which one leader was seen to lead, without a gap: put together from calls
-/// `term`, which tell `[leader]` and the term as one node knows them. Immutable.
+/// The periods in which one leader was observed without a gap. They are built from `term` calls,
+/// which report `[leader]` and the term as one node knows them. Immutable.
 ///
-/// Times are nanoseconds of the history. What a node says of an older term counts for nothing.
+/// Times are nanoseconds of the history. Reports about an older term are ignored.
 final class LeaderPeriods {
 
     private static final long GAP_MAX = Duration.ofSeconds(3).toNanos();

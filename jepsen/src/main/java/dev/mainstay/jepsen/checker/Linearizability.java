@@ -15,10 +15,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Judges whether calls behave as if each had happened at one moment between its beginning and its
-/// end. Parts of the object are judged apart, two at a time.
+/// Checks linearizability: each call must appear to take effect at one instant between its start
+/// and its end. Independent parts of the object are checked separately, two at a time.
 ///
-/// Within its time limit it is exact: `VALID` means that an order exists, `INVALID` that none does.
+/// Within its time limit the check is exact: `VALID` means that an order exists, and `INVALID` that
+/// none does.
 public final class Linearizability implements Checker {
 
     private static final Duration AT_MOST = Duration.ofMinutes(2);
@@ -137,14 +138,15 @@ public final class Linearizability implements Checker {
         var deadline = System.nanoTime() + Duration.ofSeconds(1).toNanos();
         var search = new LinearizationSearch(calls, model.initial(), deadline).keepingLongest();
         var _ = search.run();
-        var longest = search.longest().stream().map(model::tell).toList();
+        var longest = search.longest().stream().map(model::describe).toList();
         lines.add("the longest order that fits: " + (longest.isEmpty() ? "none" : longest));
         return String.join("\n", lines);
     }
 
     private String line(Call call) {
         var op = call.op();
-        var line = new StringBuilder("process " + op.invoke().process() + " " + model.tell(call));
+        var line =
+                new StringBuilder("process " + op.invoke().process() + " " + model.describe(call));
         line.append(", events ").append(op.begin()).append("..");
         var completion = op.completion();
         line.append(op.isUnknown() || completion == null ? "?" : completion.index());

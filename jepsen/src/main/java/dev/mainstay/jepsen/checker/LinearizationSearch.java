@@ -9,17 +9,17 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Looks for an order of calls that explains what they saw: Wing and Gong's search, with Lowe's
-/// memory of what was tried. Used once, by one thread.
+/// Searches for a linearization, by Wing and Gong's algorithm with Lowe's memoization. Used once,
+/// by one thread.
 ///
-/// A call may be next if no other that is not yet placed had ended before it began. Placed calls
-/// are lifted out of a list of beginnings and ends, so what may be next stands before the first
-/// end. An observation that fits is placed at once and for good: it changes nothing, and stands in
-/// nobody's way. A call that would leave a state which others must still see, and which nobody can
-/// bring back, is not tried: with values that are written once this decides nearly everything.
+/// A call may come next if no unplaced call ended before it began. Placed calls are lifted out of a
+/// list of starts and ends, so the candidates are those before the first end. A read that fits the
+/// state is placed at once and never undone, because it changes nothing and blocks no other call. A
+/// write is not tried if it would leave a state that other calls must still see and that no call
+/// can restore. With values that are written only once, this rule decides almost everything.
 ///
-/// What was tried is remembered as 128 random bits per set of placed calls and state, so a false
-/// "impossible" by chance is out of the question before the sun goes out.
+/// Each tried combination of placed calls and state is remembered as a 128-bit random hash, so the
+/// chance of a false "impossible" is negligible.
 final class LinearizationSearch {
 
     enum Result {
@@ -249,7 +249,8 @@ final class LinearizationSearch {
         }
     }
 
-    /// A set of triples, open addressing; when full it forgets to remember, which costs time only.
+    /// A hash set of triples with open addressing. When it is full it stops adding, which costs
+    /// only time.
     private static final class Tried {
 
         private static final int SLOTS_MAX = 1 << 24;

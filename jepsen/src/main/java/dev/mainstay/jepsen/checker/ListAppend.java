@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Judges transactions that append to lists and read them. Runs on its caller's thread.
+/// Checks transactions that append to lists and read them, like Elle's list-append checker.
 ///
-/// A read of a list shows all appends before it, in order; so who came before whom can be told, and
-/// a cycle is a proof that no order exists. Forbidden is what the claimed [IsolationLevel] forbids;
-/// what else was seen is counted as allowed.
+/// A read of a list shows all earlier appends in order. That reveals the dependencies between
+/// transactions, and a cycle proves that no valid order exists. Anomalies that the claimed
+/// [IsolationLevel] forbids fail the check; others are counted as allowed.
 ///
-/// A transaction of unknown outcome is taken to have committed if anybody saw an append of it, and
-/// not to have happened otherwise.
+/// A transaction with an unknown outcome counts as committed if any read saw one of its appends,
+/// and as not executed otherwise.
 ///
-/// Calls are `txn`, or `look` for one that reads what a node has: that may miss what was
-/// acknowledged before it began, and is held to all the rest of the level.
+/// The calls are `txn`, and `look` for a local read-only transaction. A `look` may miss what was
+/// acknowledged before it began, but must satisfy the rest of the level.
 public final class ListAppend implements Checker {
 
     private static final int SHOWN_PER_NAME = 5;
@@ -45,7 +45,7 @@ public final class ListAppend implements Checker {
             return CheckerVerdict.unknown(name(), "no verdict: " + txns.flaws().getFirst(), counts);
         }
         var anomalies = new Shown(counts);
-        new Observations(txns, anomalies::add).look();
+        new Observations(txns, anomalies::add).findAnomalies();
 
         var graph = new DependencyGraph(txns);
         counts.put("dependencies", (long) graph.edges());

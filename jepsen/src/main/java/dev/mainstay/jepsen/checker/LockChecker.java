@@ -54,7 +54,7 @@ public final class LockChecker implements Checker {
         return EventValues.number(op.value(), 1);
     }
 
-    /// One that asks after another was given its token gets a greater one.
+    /// Checks that an acquire which starts after another has finished gets a greater token.
     private static void checkTokens(List<Op> acquires, Findings findings) {
         Map<Long, Op> holders = new HashMap<>();
         for (var op : acquires) {
@@ -77,7 +77,7 @@ public final class LockChecker implements Checker {
         }
     }
 
-    /// What is fenced changes in the order of tokens.
+    /// Checks that fenced writes take effect in the order of their tokens.
     private static void checkOrder(List<Op> fenced, Findings findings) {
         var byRevision = new ArrayList<>(fenced);
         byRevision.sort(Comparator.comparingLong(op -> op.about().revision()));
@@ -99,7 +99,8 @@ public final class LockChecker implements Checker {
         }
     }
 
-    /// Nobody writes with a token once a greater one was given, or it was given back.
+    /// Checks that no write succeeds with a token after a greater one was issued or the token was
+    /// released.
     private static void checkFences(List<Op> ops, Findings findings) {
         var greatest = new Greatest(of(ops, "acquire"));
         Map<Long, Op> released = new HashMap<>();

@@ -4,11 +4,11 @@ import dev.mainstay.jepsen.history.Op;
 import java.util.List;
 import java.util.Set;
 
-/// What an object promises, for [Linearizability]: its state is one small number from 0, and every
-/// call either fits a state or does not.
+/// The sequential specification of an object, for [Linearizability]. A state is a small number from
+/// 0, and each call either fits a state or does not.
 ///
-/// The object falls into parts that no call joins, such as the keys of a store. It is linearizable
-/// if every part is.
+/// The object consists of independent parts, such as the keys of a store. It is linearizable if
+/// every part is.
 public interface Model {
 
     /// What [Step#from] says of a state that the call does not fit.
@@ -25,12 +25,12 @@ public interface Model {
     /// making a possible history impossible.
     List<Call> calls(List<Op> ops);
 
-    /// Whether `kept` is possible whenever `kept` and `gone` together are. What is shown as proof
-    /// is made smaller only so.
+    /// Returns true if removing `gone` cannot make a linearizable history non-linearizable.
+    /// Counterexamples are shrunk only by such removals.
     boolean mayGo(List<Call> kept, Set<Call> gone);
 
     /// The call in words, such as `wrote 5`.
-    String tell(Call call);
+    String describe(Call call);
 
     /// @param end place in the order of events before which it took effect; [Op#NEVER] if it may
     ///   have had none
@@ -45,13 +45,16 @@ public interface Model {
     /// What a call does to a state.
     interface Step {
 
-        /// The state after it, [#IMPOSSIBLE] if it cannot happen in this one.
+        /// Returns the state after the call, or [#IMPOSSIBLE] if the call cannot happen in this
+        /// state.
         int from(int state);
 
-        /// The only state in which it can happen; [#IMPOSSIBLE] if there are others.
+        /// Returns the only state in which the call can happen, or [#IMPOSSIBLE] if there are
+        /// several.
         int sees();
 
-        /// The state after it; [#IMPOSSIBLE] for an observation, which never changes one.
+        /// Returns the state that the call produces, or [#IMPOSSIBLE] for a read, which changes
+        /// nothing.
         int brings();
 
         default boolean isObservation() {

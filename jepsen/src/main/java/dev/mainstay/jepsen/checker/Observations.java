@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/// Looks for what must not be seen whatever came before what: each needs one or two transactions.
-/// Used once, by one thread.
+/// Finds the anomalies that need no dependency cycle, each of which involves one or two
+/// transactions. Used once, by one thread.
 final class Observations {
 
     private final Transactions txns;
@@ -24,7 +24,7 @@ final class Observations {
         this.found = found;
     }
 
-    void look() {
+    void findAnomalies() {
         for (var chain : txns.chains().values()) {
             var longest = chain.longest();
             if (longest != null) {

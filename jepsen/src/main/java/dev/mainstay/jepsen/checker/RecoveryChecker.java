@@ -8,11 +8,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Once no fault is under way, somebody's write is acknowledged soon: a majority has found itself.
+/// Checks that some write is acknowledged soon after the last fault has ended, which shows that a
+/// majority has formed again.
 ///
-/// What is soon is generous, as all nodes may share a small machine. Members may take longer than a
-/// majority, for they may have a checkpoint to fetch; whoever makes the faults waits for them. One
-/// pass over all workloads together, for one thread.
+/// The time limit is generous, because all nodes may share a small machine. Single members may take
+/// longer, since they may have to fetch a checkpoint; the fault schedule waits for them. The check
+/// is one pass over all workloads, on one thread.
 public final class RecoveryChecker implements Consumer<Event> {
 
     private static final Duration MAJORITY = Duration.ofSeconds(60);

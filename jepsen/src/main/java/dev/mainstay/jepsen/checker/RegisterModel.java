@@ -217,7 +217,7 @@ public final class RegisterModel implements Model {
     }
 
     @Override
-    public String tell(Call call) {
+    public String describe(Call call) {
         var value = call.op().value();
         boolean isKnown = !call.op().isUnknown();
         return switch ((RegisterStep) call.step()) {

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The cheap check: no strict read, and no acknowledged write, is at a revision before the greatest
-/// one that anybody was told before it began.
+/// A cheap check: no strict read and no acknowledged write has a revision below the highest one
+/// that any client had received before the call began.
 ///
-/// Whoever was told a revision, in whatever mode, was told of something committed; so it counts for
-/// all. Judged are answers of the mode `strict` and those without a mode, which are writes; those
-/// of any other mode only raise the floor. One pass, no search; also over all workloads together.
+/// A revision received in any read mode was committed, so it raises the floor for all clients. Only
+/// strict reads and writes (calls without a mode) are checked against the floor. The check is one
+/// pass without search, so it also runs over all workloads together.
 public final class RevisionFloor implements Checker {
 
     private static final String STRICT = "strict";

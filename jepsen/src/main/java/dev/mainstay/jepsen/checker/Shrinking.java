@@ -9,11 +9,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Makes an impossible history of one part small, so that a reader sees why it is impossible. Used
+/// Shrinks a non-linearizable history of one part, so that a reader can see the violation. Used
 /// once, by one thread.
 ///
-/// What it leaves out, it leaves out by the leave of [Model#mayGo]: if the small history is
-/// impossible, so is the large one, for the same reason.
+/// It removes only calls that [Model#mayGo] allows, so the full history is non-linearizable for the
+/// same reason as the small one.
 final class Shrinking {
 
     private static final Duration AT_MOST = Duration.ofSeconds(5);

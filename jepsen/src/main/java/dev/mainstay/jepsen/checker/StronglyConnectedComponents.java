@@ -5,10 +5,11 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 
-/// The strongly connected parts of a graph, by some of its edges, and cycles in them.
+/// Finds the strongly connected components of a graph, restricted to some kinds of edges, and
+/// cycles within them.
 ///
-/// A way can be asked never to take two [DependencyGraph#RW] edges in a row: then every node is two
-/// states, one of them reached by such an edge. A state is twice the node, plus one if so.
+/// A search can forbid two [DependencyGraph#RW] edges in a row. Each node then has two states: `2 *
+/// node + 1` if it was reached by such an edge, and `2 * node` otherwise.
 final class StronglyConnectedComponents {
 
     private static final int NONE = -1;
@@ -24,7 +25,7 @@ final class StronglyConnectedComponents {
     private final int[] arrival;
     private final int[] cameFrom;
     private final int[] queue;
-    private long looked;
+    private long edgesVisited;
 
     /// @param kinds of the edges that count
     /// @param isSpaced never two [DependencyGraph#RW] in a row
@@ -46,14 +47,14 @@ final class StronglyConnectedComponents {
     }
 
     /// How many edges were looked at in search of cycles.
-    long looked() {
-        return looked;
+    long edgesVisited() {
+        return edgesVisited;
     }
 
     /// The edges of these kinds within the knot, each of which begins a cycle.
-    List<Integer> edges(int[] knot, int some) {
+    List<Integer> edges(int[] component, int some) {
         List<Integer> edges = new ArrayList<>();
-        for (int state : knot) {
+        for (int state : component) {
             for (int at = graph.first(state / 2); at < graph.first(state / 2 + 1); at++) {
                 int next = next(state, graph.outgoing(at), some);
                 if (next != NONE && part[next] == part[state]) {
@@ -75,7 +76,7 @@ final class StronglyConnectedComponents {
         for (int i = 0, known = 1; i < known; i++) {
             int state = queue[i];
             for (int at = graph.first(state / 2); at < graph.first(state / 2 + 1); at++) {
-                looked++;
+                edgesVisited++;
                 int next = next(state, graph.outgoing(at), some);
                 if (next == NONE || part[next] != part[goal] || reached.get(next)) {
                     continue;

@@ -53,7 +53,7 @@ record Txn(int id, Op op, List<Micro> micros) {
         return new Txn(id, op, List.copyOf(micros));
     }
 
-    /// Whether it only reads, and was promised a state that once was, not the newest.
+    /// Returns true for a read-only transaction that was allowed to read a stale state.
     boolean mayBeOld() {
         return op.function().equals(LOOK);
     }

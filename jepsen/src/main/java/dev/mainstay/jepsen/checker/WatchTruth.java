@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What really changed at each revision, put together from acknowledged writes and from what
-/// watchers saw: the calls of [WatchChecker]. For one thread.
+/// Reconstructs what changed at each revision, from the acknowledged writes and the watch events in
+/// the calls of [WatchChecker]. Used by one thread.
 ///
-/// Watchers must agree with the acknowledgements, and with each other; and what they saw must be
-/// what somebody wrote, or may have written.
+/// Watchers must agree with the acknowledgements and with each other, and may see only what some
+/// client wrote or may have written.
 final class WatchTruth {
 
     /// One change of one key; `value` 0 = it was deleted.

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What events and reads say beside the value (previous value, create revision, version) is what
-/// the changes before them make it: the calls of [WatchChecker]. For one thread.
+/// Checks that the previous value, create revision and version in events and reads follow from the
+/// earlier changes, for [WatchChecker]. Used by one thread.
 ///
-/// A key that an unknown write may have changed without anybody seeing it is left out.
+/// It skips a key that a write with an unknown outcome may have changed unseen.
 final class WatchVersions {
 
     /// A key as one revision left it; value 0 = deleted.

@@ -1,8 +1,18 @@
-/// Judges of histories: each looks for the anomalies of one promise.
+/// The checkers, each of which searches a history for violations of one guarantee. Start at
+/// [Checker].
 ///
-/// They see a history and nothing else, use no clock but its own, and give the same verdict for the
-/// same history. What is unknown may have happened; a checker that cannot tell says so, and the run
-/// fails.
+/// A checker sees only the history, uses no other clock, and always gives the same verdict for the
+/// same history. A call with an unknown outcome may have happened. A checker that cannot decide
+/// says so, and the run fails.
+///
+/// - Results: [CheckerVerdict], [Anomaly], [Findings].
+/// - Linearizability: [Linearizability], [LinearizationSearch], [Model], [RegisterModel],
+///   [Shrinking].
+/// - Isolation: [ListAppend], [Transactions], [VersionOrder], [Observations], [DependencyGraph],
+///   [Cycles].
+/// - One workload each: [BankChecker], [CounterChecker], [SetChecker], [RulesChecker],
+///   [LeaseChecker], [LockChecker], [WatchChecker], [ReadModesChecker].
+/// - All workloads: [Availability], [RecoveryChecker], [RevisionFloor].
 @NullMarked
 package dev.mainstay.jepsen.checker;
 

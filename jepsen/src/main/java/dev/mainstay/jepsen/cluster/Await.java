@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Bounded waiting by looking again; runs on its caller's thread.
+/// Polls a condition on the caller's thread, with a time limit.
 public final class Await {
 
     private static final Duration LOOK_EVERY = Duration.ofMillis(20);
@@ -32,8 +32,8 @@ public final class Await {
         }
     }
 
-    /// As the other form, but an interruption comes only afterwards: for what must not be left when
-    /// it is half done.
+    /// Like [#until], but defers an interrupt until the wait is over. For steps that must not be
+    /// left half done.
     public static void patiently(String what, Duration atMost, BooleanSupplier condition) {
         var deadline = System.nanoTime() + atMost.toNanos();
         var isInterrupted = false;

@@ -4,7 +4,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.util.concurrent.TimeUnit;
 
-/// gRPC channels as black-box tests want them: plain text, quick to try again.
+/// Creates gRPC channels for black-box tests, with plain text and quick reconnects.
 public final class Channels {
 
     private static final int ANSWER_BYTES_MAX = 64 << 20;

@@ -9,7 +9,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Directory trees of test clusters: made, measured, removed. Files may vanish meanwhile.
+/// Creates, measures and removes the directory trees of test clusters. Files may vanish meanwhile.
 public final class Directories {
 
     private Directories() {}

@@ -87,7 +87,7 @@ public final class EtcdCluster implements KvCluster {
         try {
             Directories.delete(home);
         } catch (IOException _) {
-            // Nobody is there to be told.
+            // The JVM is exiting, so the error cannot be reported.
         }
     }
 

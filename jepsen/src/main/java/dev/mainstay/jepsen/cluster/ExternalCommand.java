@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// A program run to its end, within a time limit, on its caller's thread.
+/// Runs a program to its end, with a time limit, on the caller's thread.
 public final class ExternalCommand {
 
     private ExternalCommand() {}

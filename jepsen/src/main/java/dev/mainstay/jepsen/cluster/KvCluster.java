@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Some nodes that speak etcd's API, each a process on this machine, with a switch for each.
+/// A cluster of local processes that speak etcd's API, whose nodes can be killed and restarted.
 ///
-/// Nodes are numbered from 0, as in their names. One thread at a time may use it. Closing ends
+/// Nodes are numbered from 0, as in their names. Use it from one thread at a time. Closing it ends
 /// every process and removes every file.
 public interface KvCluster extends AutoCloseable {
 

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// The proof that Mainstay's members hold the same: their digests at one log index.
+/// Compares the digests of Mainstay's members at one log index, which proves that they hold the
+/// same data.
 public final class MemberDigests {
 
     private static final int DEADLINE_SECONDS = 20;
@@ -41,8 +42,9 @@ public final class MemberDigests {
         return List.copyOf(found);
     }
 
-    /// The members whose stored state is not what their digest says: that is kept up with each
-    /// entry, and would not know of a row that was lost. Reads all of their states.
+    /// Returns the members whose stored state does not match their digest. The digest is updated
+    /// with each entry, so by itself it would not reveal a lost row. This reads each member's whole
+    /// state.
     public static List<String> damaged(List<String> endpoints, Duration atMost) {
         var damaged = new ArrayList<String>();
         for (var endpoint : endpoints) {

@@ -88,8 +88,8 @@ public record NodeProcess(long pid) {
         }
     }
 
-    /// A text that no other process with this id has, before or after: when it was started, in
-    /// ticks since the machine was, and which start of the machine that was. Empty if it is gone.
+    /// Returns a text that distinguishes this process from any other with the same pid: its start
+    /// time in ticks and the id of the machine's boot. Empty if the process is gone.
     public Optional<String> birth() {
         try {
             return Optional.of(
@@ -136,9 +136,9 @@ public record NodeProcess(long pid) {
         }
     }
 
-    // A killed child of this very process stays in the table until the JVM has reaped it. But the
-    // first thread of a process that dies can be a zombie while others end, and until they have
-    // its ports and locks are taken.
+    // A killed child of this JVM stays in the process table until it is reaped. But a dying
+    // process's first thread can be a zombie while its other threads still hold the ports and
+    // locks.
     private boolean isGone() {
         try {
             var fields = statFields();

@@ -185,7 +185,7 @@ public final class PostgresServers implements AutoCloseable {
         try {
             Directories.delete(home);
         } catch (IOException _) {
-            // Nobody is there to be told.
+            // The JVM is exiting, so the error cannot be reported.
         }
     }
 }

@@ -1,7 +1,8 @@
-/// Clusters of real processes, driven from outside: started, killed, paused and looked at.
+/// Starts, kills, pauses and inspects clusters of real processes. Start at [KvCluster] and
+/// [Clusters].
 ///
-/// Used by black-box tests and by the load tools; blocks its caller. Knows no class of a server,
-/// and ends only processes that it started.
+/// The black-box tests and the load tools use this package. It blocks its caller, uses no server
+/// class, and ends only processes that it started.
 @NullMarked
 package dev.mainstay.jepsen.cluster;
 

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 
-/// What a loss of power leaves of a directory, as the shim (`platter.c`) has kept it. Runs on its
-/// caller's thread, while no process uses the directory.
+/// The state of a directory that would survive a power loss, as the shim (`platter.c`) recorded it.
+/// Use it only while no process uses the directory.
 final class DurableImage {
 
     private static final long ROOT = 1;

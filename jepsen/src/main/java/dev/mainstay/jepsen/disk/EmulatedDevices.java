@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 
-/// Disks and clocks of one cluster's nodes. Any thread.
+/// The emulated disks and clocks of one cluster's nodes. Thread-safe.
 ///
-/// Put [#environment] into each process of a node, asked anew for each start; then [#disks] and
-/// [#clocks] rule it while it runs.
+/// Pass a fresh [#environment] to each process that starts a node. [#disks] and [#clocks] then
+/// control the running process.
 public final class EmulatedDevices {
 
     private final Path library;
@@ -86,7 +86,7 @@ public final class EmulatedDevices {
         under(
                 plan,
                 (folder, arena, _) -> {
-                    disks.set(LoopDisks.make(folder, arena.size(), arena.leftOvers()));
+                    disks.set(LoopDisks.make(folder, arena.size(), arena.resources()));
                     return disks.get();
                 });
         plan.dataDirectory(node -> disks.get().directory(node));
@@ -105,7 +105,7 @@ public final class EmulatedDevices {
     private static EmulatedDevices of(LocalArena arena, Powers powers) {
         try {
             var folder = Directories.temporary("disks");
-            arena.leftOvers().note(RunResources.Kind.DIRECTORY, folder.toString());
+            arena.resources().note(RunResources.Kind.DIRECTORY, folder.toString());
             var controls = ShimControl.createAll(folder, arena.size());
             var power = powers.over(folder, arena, controls);
             return new EmulatedDevices(Shim.library(), arena::directory, controls, power);

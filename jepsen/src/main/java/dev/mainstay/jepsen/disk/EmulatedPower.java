@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.IntFunction;
 
-/// The nodes' power as the shim emulates it. Each node's is used by one thread at a time.
+/// Emulates power loss with the shim. Only one thread at a time may act on a node.
 ///
-/// @param folder for what was synced
-/// @param directories where each node's data is
+/// @param folder holds the copies of synced data
+/// @param directories each node's data directory
 record EmulatedPower(
         Path folder,
         IntFunction<Path> directories,

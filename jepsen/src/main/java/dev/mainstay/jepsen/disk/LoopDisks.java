@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/// Nodes' disks as images with an ext4 each, taken off at once by the kernel: exactly what a loss
-/// of power leaves, by a real file system. Needs root. Each node's disk is used by one thread at a
-/// time.
+/// Gives each node an ext4 image that the kernel can shut down at once, which leaves exactly what a
+/// power loss would on a real file system. Needs root. Only one thread at a time may act on a
+/// node's disk.
 final class LoopDisks implements Power {
 
     private static final String SIZE = "1G";

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/// The ways to lose a node's power.
+/// A way to simulate a node's power loss.
 interface Power {
 
     /// For the environment of the node's next process.

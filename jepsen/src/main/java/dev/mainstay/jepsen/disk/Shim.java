@@ -17,8 +17,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/// What we have in C: the library that is preloaded into nodes, and a small program. Compiled from
-/// our sources with the machine's compiler and kept for the next time. Runs on its caller's thread.
+/// Builds the suite's C code: the library that is preloaded into nodes, and one small program. They
+/// are compiled with the machine's compiler on the caller's thread, and cached.
 final class Shim {
 
     private static final List<String> LIBRARY =

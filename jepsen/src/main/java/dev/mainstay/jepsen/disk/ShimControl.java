@@ -13,9 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// The file through which one node's shim is told what to do, and tells what it did. Any thread.
+/// The shared file through which the suite controls one node's shim and reads its counters.
+/// Thread-safe.
 ///
-/// It outlives the node's process: whatever is set holds for the next one too.
+/// The file outlives the node's process, so its settings also apply to the next process.
 final class ShimControl {
 
     /// Of the environment: it names the file.

@@ -1,8 +1,7 @@
-/// Disks and wall clocks of nodes, in our hands.
+/// Injects disk and wall clock faults into nodes. Start at [EmulatedDevices].
 ///
-/// The nodes' calls of the C library are caught by a library of ours that is preloaded into them
-/// (`shim.h` and its neighbours, compiled at the first use). No privileges are needed. Nothing here
-/// knows what a node writes.
+/// A preloaded library (`shim.h` and the C files beside it, compiled at first use) intercepts the
+/// nodes' calls to the C library. It needs no privileges, and knows nothing of what a node writes.
 @NullMarked
 package dev.mainstay.jepsen.disk;
 

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /// A call: its invocation and its completion, if there was one.
 public record Op(Event invoke, @Nullable Event completion) {
 
-    /// The end of a call whose effect may come at any time.
+    /// The end of a call that may take effect at any later time.
     public static final long NEVER = Long.MAX_VALUE;
 
     /// What became of it; a call without completion is unknown.
@@ -34,12 +34,13 @@ public record Op(Event invoke, @Nullable Event completion) {
         return completion == null ? invoke.about() : completion.about();
     }
 
-    /// Place in the order of events at which it began.
+    /// Returns the index of the invocation in the order of events.
     public long begin() {
         return invoke.index();
     }
 
-    /// Place in the order of events at which its effect was there for sure; [#NEVER] if unknown.
+    /// Returns the event index by which the call had certainly taken effect, or [#NEVER] if that is
+    /// unknown.
     public long end() {
         return completion == null || isUnknown() ? NEVER : completion.index();
     }

@@ -7,10 +7,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Takes down events as they happen, for all threads of a run.
+/// Records the events of all threads of a run.
 ///
 /// One lock orders the events, so index and time grow together. Call [#invoke] before a call's
-/// first byte leaves, and the completions after its answer came.
+/// first byte is sent, and record the completion after its response has arrived.
 public final class Recorder {
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -33,8 +33,8 @@ public final class Recorder {
         this.keeps = keeps;
     }
 
-    /// One that remembers nothing, for runs whose events do not fit in memory: only the listener
-    /// has them.
+    /// Creates a recorder that only passes events to the listener, for runs whose history does not
+    /// fit in memory.
     public static Recorder forgetful(Consumer<Event> listener) {
         return new Recorder(listener, false);
     }

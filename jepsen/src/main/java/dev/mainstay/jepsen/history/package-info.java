@@ -1,7 +1,8 @@
-/// What clients did and saw, as a list of events, in memory and as JSON lines.
+/// The history of a run: what clients did and saw, as a list of [Event]s in memory and as JSON
+/// lines.
 ///
-/// Knows neither the cluster nor a workload: a history read back from a file is as good as the one
-/// that was recorded.
+/// The package knows neither the cluster nor the workloads, so a history read from a file can be
+/// checked like a freshly recorded one.
 @NullMarked
 package dev.mainstay.jepsen.history;
 

@@ -1,6 +1,6 @@
 package dev.mainstay.jepsen.mutant;
 
-/// A mutant that cannot be made of these sources; the message says why, for its reader.
+/// Thrown if a mutant cannot be applied to the current sources. The message explains why.
 public final class CannotPlantException extends Exception {
 
     private static final long serialVersionUID = 1;

@@ -1,8 +1,9 @@
-/// Planted bugs: small edits of the product's source, by which the suite proves that it convicts.
+/// Mutants: small, deliberate bugs in the product's source, which prove that the checkers detect
+/// what they should. Start at [Mutants].
 ///
-/// The edits are text files in `jepsen/src/mutants`; they exist in a checkout only, and the product
-/// has no hook for them. Blocks its caller. What is compiled here goes into a directory of its own,
-/// never into a jar, and reaches only those nodes on whose class path it is put first.
+/// The edits are text files in `jepsen/src/mutants`. They exist only in a checkout, and the product
+/// has no hook for them. Mutated classes are compiled into their own directory, never into a jar,
+/// and affect only nodes that have that directory first on their class path.
 @NullMarked
 package dev.mainstay.jepsen.mutant;
 

@@ -6,13 +6,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// A throw-away cluster with its switches, for the one thread that makes faults.
+/// A disposable cluster with the controls for injecting faults. One thread injects the faults.
 ///
-/// Nodes are numbered from 0. Closing undoes every fault, ends every process that was started, and
-/// removes what was made; so does the end of the JVM, and the next start finds what a crash left.
+/// Nodes are numbered from 0. Closing the arena heals every fault, ends every process that it
+/// started, and removes its files. The JVM's exit does the same, and the next start cleans up after
+/// a crash.
 public interface Arena extends AutoCloseable {
 
-    /// Number of places; a node may be down, or replaced by a new member at the same place.
+    /// Returns the number of node slots. A node may be down, or replaced by a new member in the
+    /// same slot.
     int size();
 
     /// Client address of the node, `host:port`. Client connections are never cut, delayed or lost.

@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
-/// What nemeses look for in an arena: victims and traces.
+/// Helps nemeses choose their target nodes and find evidence of their faults.
 final class ArenaQueries {
 
     private static final Duration ELECTION = Duration.ofSeconds(10);

@@ -9,9 +9,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// The part of a fault that goes on while the schedule waits, on a virtual thread of its own.
+/// Runs the ongoing part of a fault on its own virtual thread, while the schedule waits.
 ///
-/// @param <T> what it has to tell at its end
+/// @param <T> its result
 final class BackgroundFault<T> {
 
     private final Stop stop;

@@ -3,7 +3,7 @@ package dev.mainstay.jepsen.nemesis;
 import java.io.IOException;
 import java.util.List;
 
-/// A fault put together from its parts.
+/// A [Fault] assembled from its targets, description and healing function.
 record CompositeFault(List<Integer> targets, String description, Healing healing) implements Fault {
 
     CompositeFault {

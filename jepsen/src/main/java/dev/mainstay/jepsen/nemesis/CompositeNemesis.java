@@ -6,7 +6,7 @@ import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 
-/// A nemesis put together from its parts.
+/// A [Nemesis] assembled from functions.
 record CompositeNemesis(
         Title title,
         String worksOn,

@@ -3,7 +3,7 @@ package dev.mainstay.jepsen.nemesis;
 import java.io.IOException;
 import java.util.List;
 
-/// A fault under way.
+/// A fault that is in effect.
 public interface Fault {
 
     /// Whom it hits, for the history: node numbers.
@@ -15,9 +15,9 @@ public interface Fault {
     /// Undoes it. Called exactly once.
     Evidence heal() throws IOException, InterruptedException;
 
-    /// That it happened.
+    /// The evidence that a fault took effect.
     ///
-    /// @param isProven false fails the run: a fault that leaves no trace may not have happened
-    /// @param trace what shows it, such as `term 4 -> 5` or `312 packets dropped`
+    /// @param isProven false fails the run, because a fault without a trace may not have happened
+    /// @param trace such as `term 4 -> 5` or `312 packets dropped`
     record Evidence(boolean isProven, String trace) {}
 }

@@ -10,14 +10,14 @@ import java.util.Random;
 import java.util.SplittableRandom;
 
 /// One fault, or two that overlap, as planned.
-record FaultRound(Planned first, Optional<Company> second, Duration rest) {
+record FaultRound(Planned first, Optional<Overlap> second, Duration rest) {
 
     /// @param random from which it chooses its victims, its own, so that what it does with it does
     ///   not change what comes later
     record Planned(Nemesis nemesis, Duration lasts, SplittableRandom random) {}
 
     /// @param after the begin of the first
-    record Company(Planned planned, Duration after) {}
+    record Overlap(Planned planned, Duration after) {}
 
     /// Plans by chance alone: the same seed gives the same rounds, whatever happens meanwhile.
     ///
@@ -48,7 +48,7 @@ record FaultRound(Planned first, Optional<Company> second, Duration rest) {
             deck.remove(second.nemesis());
             var after = Duration.ofMillis(random.nextLong(first.lasts().toMillis() + 1));
             return new FaultRound(
-                    first, Optional.of(new Company(second, after)), pace.rest(random));
+                    first, Optional.of(new Overlap(second, after)), pace.rest(random));
         }
 
         private Planned plan(Nemesis nemesis) {

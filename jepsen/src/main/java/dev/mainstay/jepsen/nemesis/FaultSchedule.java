@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Faults one after the other, or two at a time, composed by chance from a seed. Runs on its
+/// Injects faults one after another, or two at a time, chosen randomly from a seed. Runs on its
 /// caller's thread.
 ///
-/// Between rounds the cluster is whole and must serve. At the end everything is undone, also when a
-/// fault could not begin or heal, and when the thread is interrupted.
+/// Between rounds the cluster is healed and must serve requests. At the end every fault is undone,
+/// even if one failed to begin or heal, or the thread is interrupted.
 public final class FaultSchedule {
 
     private final Arena arena;
@@ -31,7 +31,7 @@ public final class FaultSchedule {
     private final List<Open> open = new ArrayList<>();
     private final Map<String, Set<Integer>> targets = new TreeMap<>();
 
-    /// A clock and a bed, so that tests need neither.
+    /// The clock and sleeping, which tests replace.
     interface Time {
         long nanos();
 

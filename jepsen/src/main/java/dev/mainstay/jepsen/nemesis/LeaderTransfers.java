@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// Leadership that is handed over all the time.
+/// The nemesis that transfers leadership continually.
 final class LeaderTransfers {
 
     private static final int EVERY_MILLIS_MIN = 1_000;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/// Links that are hindered until healed, with what was dropped or held back as the proof.
+/// A fault that impairs links until it is healed. The dropped or delayed traffic is its evidence.
 final class LinkFault implements Fault {
 
     // Leaders speak every fraction of the election timeout, so silence is over soon.

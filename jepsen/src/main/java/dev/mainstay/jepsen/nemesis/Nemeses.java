@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The nemeses that there are, by family and kind.
+/// The registry of nemeses, by family and kind.
 public final class Nemeses {
 
     private final List<Nemesis> all;

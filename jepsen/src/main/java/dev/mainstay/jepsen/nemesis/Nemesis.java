@@ -16,13 +16,13 @@ public interface Nemesis {
     /// One line for `--list`.
     String about();
 
-    /// How many of so many nodes it may keep from serving at once. Of two faults under way together
-    /// the sum is a minority; one that takes more has the cluster for itself.
+    /// Returns how many of `nodes` this fault may take out of service at once. Two overlapping
+    /// faults together take only a minority; a fault that takes more runs alone.
     default int takes(int nodes) {
         return 1;
     }
 
-    /// What it works on, one word: two faults that work on the same are never under way together.
+    /// Names the resource that the fault acts on. Two faults on the same resource never overlap.
     default String worksOn() {
         return family();
     }

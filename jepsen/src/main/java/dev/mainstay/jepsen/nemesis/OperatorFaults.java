@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// What operators do to a cluster that works: restart its nodes one by one, replace one.
+/// Nemeses for routine operations: a rolling restart, and the replacement of a node.
 final class OperatorFaults {
 
     private static final Duration ALL_NODES = Duration.ofMinutes(15);

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/// SIGSTOP, and SIGCONT when healed: what a long collection of garbage or a frozen machine looks
-/// like. The node goes on with everything it believed before.
+/// Pauses nodes with SIGSTOP until SIGCONT heals them, like a long garbage collection or a frozen
+/// machine. The node resumes with its outdated beliefs.
 final class Pauses {
 
     private static final String FAMILY = "pause";

@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The power goes: processes end at once and what was not synced is gone. A start when healed.
+/// Simulates power loss: processes end at once, and unsynced data is lost. Healing restarts the
+/// nodes.
 final class PowerLosses {
 
     private static final String FAMILY = "power";

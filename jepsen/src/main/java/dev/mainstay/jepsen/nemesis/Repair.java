@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Undoes every fault that there is, whoever began it.
+/// Undoes all faults in an arena, whichever nemesis began them.
 public final class Repair {
 
     private Repair() {}

@@ -1,4 +1,11 @@
-/// Faults: what can be done to a cluster, how it is undone, and the proof that it happened.
+/// The nemeses, which inject faults into a cluster, heal them, and collect evidence that they took
+/// effect. Start at [Nemesis] and [FaultSchedule].
+///
+/// - What faults act on: [Arena], [Links], [Disks], [Clocks].
+/// - Scheduling: [Nemeses], [FaultRound], [FaultPace], [Repair].
+/// - Process faults: [Kills], [Pauses], [PowerLosses], [LeftBehind], [OperatorFaults],
+///   [LeaderTransfers].
+/// - Network and device faults: [Partitions], [LinkFaults], [DiskFaults], [ClockFaults].
 @NullMarked
 package dev.mainstay.jepsen.nemesis;
 

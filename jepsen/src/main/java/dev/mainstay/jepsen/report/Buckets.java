@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.report;
 
-/// A run cut into equal pieces of time: seconds, or longer ones if the run is long. Immutable.
+/// Divides a run into equal time buckets of one second, or longer for a long run. Immutable.
 ///
-/// @param seconds length of one piece
+/// @param seconds the length of a bucket
 record Buckets(int count, double seconds) {
 
     private static final int COUNT_MAX = 600;

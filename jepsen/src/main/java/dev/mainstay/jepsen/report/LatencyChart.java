@@ -133,7 +133,7 @@ final class LatencyChart {
             var place =
                     new Cell(
                             panel(call),
-                            look(call),
+                            style(call),
                             (int) (spot.x() / CELL),
                             (int) (spot.y() / CELL));
             if (taken.add(place)) {
@@ -144,12 +144,12 @@ final class LatencyChart {
     }
 
     private void drawMarks(List<Integer> kept) {
-        // In the order of looks, so failures over successes: they are few.
-        Map<Integer, List<Integer>> byLook = new TreeMap<>();
+        // Sorted by style, so that the few failures are drawn over the successes.
+        Map<Integer, List<Integer>> byStyle = new TreeMap<>();
         for (int call : kept) {
-            byLook.computeIfAbsent(look(call), _ -> new ArrayList<>()).add(call);
+            byStyle.computeIfAbsent(style(call), _ -> new ArrayList<>()).add(call);
         }
-        for (var alike : byLook.values()) {
+        for (var alike : byStyle.values()) {
             int first = alike.getFirst();
             var spots = alike.stream().map(this::spot).toList();
             var glyph = glyph(calls.function(first));
@@ -197,7 +197,7 @@ final class LatencyChart {
         };
     }
 
-    private int look(int call) {
+    private int style(int call) {
         return calls.ending(call).code() * functions.size() + calls.function(call);
     }
 

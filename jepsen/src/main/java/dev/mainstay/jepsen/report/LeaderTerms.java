@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Who led when, made of sightings. Immutable.
+/// The leader and term over time, derived from the node samples. Immutable.
 public final class LeaderTerms {
 
     /// A node was seen to lead a new term.

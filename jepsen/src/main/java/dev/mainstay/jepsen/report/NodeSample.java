@@ -1,9 +1,9 @@
 package dev.mainstay.jepsen.report;
 
-/// How one node stood at one moment of the run, as it said itself.
+/// The status that one node reported at one moment of the run.
 ///
 /// @param nanos since the run began
-/// @param applied log index; 0 if unknown
+/// @param applied the applied log index; 0 if unknown
 public record NodeSample(long nanos, int node, State state, long term, long applied) {
 
     public enum State {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// From values to places on a drawing. Immutable.
+/// Maps values to coordinates in a drawing. Immutable.
 sealed interface Scale {
 
     /// Values outside of the scale are put at its ends.

@@ -1,7 +1,7 @@
-/// What a run looked like, for people: one HTML page, and pictures of its parts.
+/// Renders a finished run as one HTML page with charts. Start at [Report].
 ///
-/// Made of a run's files on its caller's thread, after the run. Judges nothing: it shows verdicts
-/// that others reached.
+/// The report is built from the run's files on the caller's thread. It checks nothing, and only
+/// shows the checkers' verdicts.
 @NullMarked
 package dev.mainstay.jepsen.report;
 

@@ -11,10 +11,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that members hold differently, those that went apart first before the others.
+/// The keys on which members differ, earliest divergence first.
 ///
-/// @param lines one per key, for a reader
-/// @param revisions of the versions that are not everywhere
+/// @param lines one readable line per key
+/// @param revisions the revisions of versions that only some members have
 record Difference(List<String> lines, Set<Long> revisions) {
 
     /// Nobody has looked.
@@ -46,7 +46,7 @@ record Difference(List<String> lines, Set<Long> revisions) {
         members.forEach(member -> keys.addAll(member.keySet()));
         var apart = new ArrayList<Apart>();
         for (var key : keys) {
-            var held = look(key, members);
+            var held = compareKey(key, members);
             if (held.nodesByVersion.size() > 1) {
                 apart.add(held);
             }
@@ -66,7 +66,7 @@ record Difference(List<String> lines, Set<Long> revisions) {
         return new Difference(List.copyOf(lines), Set.copyOf(revisions));
     }
 
-    private static Apart look(String key, List<Map<String, Held>> members) {
+    private static Apart compareKey(String key, List<Map<String, Held>> members) {
         var nodes = new LinkedHashMap<String, List<String>>();
         var revisions = new TreeSet<Long>();
         for (int node = 0; node < members.size(); node++) {

@@ -9,8 +9,8 @@ import dev.mainstay.jepsen.nemesis.Nemesis;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 
-/// A cluster as it could be started here: nemeses say what stands in their way, before there is
-/// one.
+/// Stands in for the cluster that could be started on this machine, so that nemeses can report
+/// their obstacles without one.
 final class DryRunArena {
 
     private DryRunArena() {}

@@ -13,9 +13,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// Judges the history of a run while it grows, and says once that a wanted anomaly is in it: there
-/// is no need to go on then. On a thread of its own. It decides nothing else: the whole history is
-/// judged after the run as always.
+/// Checks a run's history on its own thread while it grows, and signals once when an expected
+/// anomaly appears, so that the run can end early. The whole history is still checked after the
+/// run.
 final class EarlyChecker implements AutoCloseable {
 
     private static final Duration EVERY = Duration.ofSeconds(5);
@@ -37,7 +37,8 @@ final class EarlyChecker implements AutoCloseable {
         this.workloads = List.copyOf(workloads);
         this.wanted = List.copyOf(wanted);
         this.enough = enough;
-        this.thread = Thread.ofPlatform().name("suspicion").unstarted(() -> look(every));
+        this.thread =
+                Thread.ofPlatform().name("suspicion").unstarted(() -> checkPeriodically(every));
     }
 
     /// @param wanted names of anomalies; none: nobody looks
@@ -69,7 +70,7 @@ final class EarlyChecker implements AutoCloseable {
         return wanted.stream().filter(there::contains).findFirst();
     }
 
-    private void look(Duration every) {
+    private void checkPeriodically(Duration every) {
         try {
             while (!stop.await(every.toMillis(), TimeUnit.MILLISECONDS)) {
                 if (isJustified()) {

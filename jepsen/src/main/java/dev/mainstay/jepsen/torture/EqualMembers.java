@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/// All members hold the same at the same log index, once the cluster is at rest.
+/// Checks that all members hold the same data at the same log index, once the cluster is idle.
 final class EqualMembers {
 
     private static final String NAME = "digests";

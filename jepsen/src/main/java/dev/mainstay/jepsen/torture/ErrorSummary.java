@@ -1,6 +1,6 @@
 package dev.mainstay.jepsen.torture;
 
-/// What went wrong, in a line or a few.
+/// Summarizes an exception in a few lines.
 final class ErrorSummary {
 
     private static final int FRAMES = 6;

@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Somebody's own cluster: asked, never harmed. All that can be done to it is to hand over its
-/// leadership; who asks for more has a bug. Any thread.
+/// A user's own cluster, which the suite must not harm. The only fault that it allows is a
+/// leadership transfer; asking for any other is a bug. Thread-safe.
 final class ExternalCluster implements Arena {
 
     private static final Duration LOOK_EVERY = Duration.ofMillis(100);

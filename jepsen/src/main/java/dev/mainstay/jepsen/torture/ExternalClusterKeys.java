@@ -6,7 +6,8 @@ import dev.mainstay.client.RangeOptions;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What runs write into somebody's own cluster: each under a folder of its own, below [#ROOT].
+/// Manages the keys that runs write into a user's own cluster. Each run has its own prefix under
+/// [#ROOT].
 final class ExternalClusterKeys {
 
     static final String ROOT = "torture/";

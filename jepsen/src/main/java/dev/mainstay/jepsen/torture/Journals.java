@@ -15,8 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// What nodes wrote: kept with the run, and looked through for what they should never have to
-/// write.
+/// Saves the nodes' logs with the run, and searches them for messages that should never appear.
 final class Journals {
 
     private static final int LINES_MAX = 5;

@@ -26,8 +26,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Looks at every node several times a second, a virtual thread for each: who leads, how far it is,
-/// and whether its process is still there. Writes what changes to a file.
+/// Polls each node several times a second on its own virtual thread: who leads, how far the node
+/// has applied, and whether its process still runs. Writes the changes to a file.
 final class NodeMonitor implements AutoCloseable {
 
     private static final Duration LOOK_EVERY = Duration.ofMillis(250);
@@ -79,7 +79,7 @@ final class NodeMonitor implements AutoCloseable {
                 wasRunning = isRunning;
                 before = now;
                 var channel = channels.computeIfAbsent(arena.endpoint(node), Channels::to);
-                see(look(node, isRunning, channel));
+                see(sample(node, isRunning, channel));
             } while (!stop.await(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -92,7 +92,7 @@ final class NodeMonitor implements AutoCloseable {
         return faults.stream().anyMatch(name -> !SURVIVED.contains(name.replaceFirst("/.*", "")));
     }
 
-    private NodeSample look(int node, boolean isRunning, ManagedChannel channel) {
+    private NodeSample sample(int node, boolean isRunning, ManagedChannel channel) {
         var standing = isRunning ? NodeStatus.of(channel) : java.util.Optional.<NodeStatus>empty();
         if (standing.isEmpty()) {
             return new NodeSample(recorder.nanos(), node, State.SILENT, 0, 0);

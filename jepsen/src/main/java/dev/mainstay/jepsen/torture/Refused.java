@@ -1,6 +1,6 @@
 package dev.mainstay.jepsen.torture;
 
-/// What was asked for cannot be done; the message says why, in one line.
+/// Thrown if the requested run is impossible. The message says why, in one line.
 final class Refused extends Exception {
 
     private static final long serialVersionUID = 1;

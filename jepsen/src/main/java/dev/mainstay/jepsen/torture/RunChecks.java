@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// What is asked of a run as a whole, and no workload can see. Any thread.
+/// The checks on a run as a whole, which no single workload can make. Thread-safe.
 final class RunChecks {
 
     // The disk failed because we made it fail: the node says so and ends.

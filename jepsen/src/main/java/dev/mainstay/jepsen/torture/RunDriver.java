@@ -21,11 +21,11 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One run, from the first call to the last: workloads begin, workers work, faults come and go,
-/// everything is healed, the cluster must serve again, and the workloads read what is left.
+/// Drives one run: it starts the workloads and workers, injects faults, heals them, waits until the
+/// cluster serves again, and lets the workloads make their final reads.
 ///
-/// [#run] is for one thread and leaves the history in the run's folder. [#stop] may be called by
-/// any.
+/// One thread calls [#run], which leaves the history in the run's folder. Any thread may call
+/// [#stop].
 final class RunDriver {
 
     /// After these a node may say that its disk is bad, and end.
@@ -38,7 +38,7 @@ final class RunDriver {
     private final CountDownLatch stop = new CountDownLatch(1);
     private final RunChecks findings = new RunChecks();
     // Volatile: the progress line looks at it from another thread.
-    private volatile @Nullable NodeMonitor lookout;
+    private volatile @Nullable NodeMonitor monitor;
     private volatile Phase phase = Phase.BEGIN;
     // The run's own thread only.
     private @Nullable MemberComparison members;
@@ -89,7 +89,7 @@ final class RunDriver {
     }
 
     String leader() {
-        var looking = lookout;
+        var looking = monitor;
         return looking == null ? "" : looking.leader();
     }
 
@@ -123,7 +123,7 @@ final class RunDriver {
             var site = clients.site(recorder, task.seed(), task.prefix());
             try (var looking =
                     new NodeMonitor(arena, recorder, tally, folder.resolve(RunFiles.SIGHTINGS))) {
-                lookout = looking;
+                monitor = looking;
                 looking.start();
                 var left = attack(recorder, site);
                 findings.exits(looking.exits());

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The lines of a run's smaller files: faults, and how nodes stood.
+/// Formats and parses the lines of a run's smaller files: faults and node samples.
 final class RunFileLines {
 
     private RunFileLines() {}

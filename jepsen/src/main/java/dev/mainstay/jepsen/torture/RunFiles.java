@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The files of a run as they are read again, to be judged and to be shown. A history of hours does
-/// not fit in memory; that of one workload does.
+/// Reads a run's files back for checking and reporting. A history of hours does not fit in memory,
+/// but that of one workload does.
 final class RunFiles {
 
     static final String SIGHTINGS = "standings.jsonl";

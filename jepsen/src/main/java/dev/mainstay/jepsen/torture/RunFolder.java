@@ -23,7 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The folder of one run: what it was, what was found.
+/// The folder of one run, with its description and its results.
 final class RunFolder {
 
     private static final String TEST = "test.json";

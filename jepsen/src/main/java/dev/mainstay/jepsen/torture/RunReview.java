@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// A run's folder judged, shown as a page, and summed up in a few lines. On its caller's thread.
+/// Checks a run's folder, renders its report and prints a summary. Runs on its caller's thread.
 final class RunReview {
 
     private static final int ANOMALIES_SHOWN = 10;

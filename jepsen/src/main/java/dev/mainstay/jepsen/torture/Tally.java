@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
-/// What has happened so far, in numbers: listens to the recorder, and may be asked by any thread.
+/// Counts a run's operations and faults as the recorder reports them. Any thread may read the
+/// counts.
 final class Tally implements Consumer<Event> {
 
     private final LongAdder ok = new LongAdder();

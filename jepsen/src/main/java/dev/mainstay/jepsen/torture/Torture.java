@@ -30,20 +30,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// One whole run as the command makes it: a cluster, the [RunDriver] on it, the folder, the
-/// verdicts. On its caller's thread; [#stop] may be called by any.
+/// One complete run of the command: the cluster, its [RunDriver], the run's folder and the
+/// verdicts. Runs on its caller's thread; any thread may call [#stop].
 final class Torture {
 
     private static final Duration LOOK_UP = Duration.ofSeconds(10);
     private static final Duration BUILD = Duration.ofMinutes(10);
 
-    private final RunOptions wish;
+    private final RunOptions options;
     private final PrintStream out;
     private final Instant begin = Instant.now();
     private final AtomicReference<RunDriver> running = new AtomicReference<>();
 
-    Torture(RunOptions wish, PrintStream out) {
-        this.wish = wish;
+    Torture(RunOptions options, PrintStream out) {
+        this.options = options;
         this.out = out;
     }
 
@@ -61,25 +61,28 @@ final class Torture {
     }
 
     RunReview.Result run() throws IOException, InterruptedException, Refused {
-        Files.createDirectories(wish.folder());
-        out.println("seed " + wish.seed() + ", folder " + wish.folder());
-        out.println("again: " + wish.command());
+        Files.createDirectories(options.folder());
+        out.println("seed " + options.seed() + ", folder " + options.folder());
+        out.println("again: " + options.command());
         var workloads =
-                wish.workloads().stream()
+                options.workloads().stream()
                         .map(Workloads::named)
-                        .map(w -> wish.isOwnCluster() ? w : w.harmless())
+                        .map(w -> options.isOwnCluster() ? w : w.harmless())
                         .toList();
-        var ran = wish.isOwnCluster() ? onThrowAway(workloads) : onTheirs(workloads);
+        var ran = options.isOwnCluster() ? onThrowAway(workloads) : onTheirs(workloads);
         if (ran.isCutShort()) {
             out.println("cut short; what there is will be judged");
         }
         var about = about(capabilities(ran));
-        RunFolder.write(wish.folder(), about);
-        var _ = HistoryFile.split(wish.folder());
+        RunFolder.write(options.folder(), about);
+        var _ = HistoryFile.split(options.folder());
         var result =
-                new RunReview(wish.folder(), about, out)
-                        .review(ran.findings().judgements(), workloads, Optional.of(wish.folder()));
-        wish.mutant().ifPresent(bug -> out.println(sentence(bug, result.judgements())));
+                new RunReview(options.folder(), about, out)
+                        .review(
+                                ran.findings().judgements(),
+                                workloads,
+                                Optional.of(options.folder()));
+        options.mutant().ifPresent(bug -> out.println(sentence(bug, result.judgements())));
         return result;
     }
 
@@ -94,23 +97,26 @@ final class Torture {
 
     private RunDriver.Ran onThrowAway(List<Workload> workloads)
             throws IOException, InterruptedException, Refused {
-        var plan = LocalArena.builder().nodes(wish.nodes()).wires(wish.wires());
-        wish.settings().forEach(plan::setting);
+        var plan = LocalArena.builder().nodes(options.nodes()).wires(options.wires());
+        options.settings().forEach(plan::setting);
         if (DryRunArena.withoutEmulation().isEmpty()) {
             EmulatedDevices.under(plan, EmulatedDevices.Names.ORDERED);
         }
-        if (wish.mutant().isPresent()) {
-            var classes = wish.folder().resolve("mutant");
+        if (options.mutant().isPresent()) {
+            var classes = options.folder().resolve("mutant");
             build();
-            PlantedBugs.compile(wish.mutant().get(), classes);
+            PlantedBugs.compile(options.mutant().get(), classes);
             plan.classPathPrefix(classes);
         }
-        out.println("starting %d nodes".formatted(wish.nodes()));
+        out.println("starting %d nodes".formatted(options.nodes()));
         plan.ifItCannotStart(arena -> {
-            var _ = Journals.keep(arena, wish.folder());
+            var _ = Journals.keep(arena, options.folder());
         });
         var task =
-                task(workloads, Nemeses.standard().named(wish.nemeses()), ExternalClusterKeys.ROOT);
+                task(
+                        workloads,
+                        Nemeses.standard().named(options.nemeses()),
+                        ExternalClusterKeys.ROOT);
         return closing(plan.start(), arena -> run(arena, task));
     }
 
@@ -135,14 +141,15 @@ final class Torture {
 
     private RunDriver.Ran onTheirs(List<Workload> workloads)
             throws IOException, InterruptedException, Refused {
-        var timing = wish.timing();
+        var timing = options.timing();
         // Theirs may hold keys of any name, also of a run with a folder of the same one.
         var number = ThreadLocalRandom.current().nextInt(1 << 16);
         var prefix =
                 "%s%s-%04x/"
-                        .formatted(ExternalClusterKeys.ROOT, wish.folder().getFileName(), number);
-        try (var clients = Clients.connect(wish.endpoints(), timing.call());
-                var arena = new ExternalCluster(wish.endpoints(), clients.database())) {
+                        .formatted(
+                                ExternalClusterKeys.ROOT, options.folder().getFileName(), number);
+        try (var clients = Clients.connect(options.endpoints(), timing.call());
+                var arena = new ExternalCluster(options.endpoints(), clients.database())) {
             var silent = arena.awaitServing(Duration.ofSeconds(5));
             if (!silent.isEmpty()) {
                 throw Refused.here(
@@ -152,7 +159,8 @@ final class Torture {
             tellOtherKeys(clients);
             try {
                 return run(
-                        arena, task(workloads, Nemeses.standard().named(wish.nemeses()), prefix));
+                        arena,
+                        task(workloads, Nemeses.standard().named(options.nemeses()), prefix));
             } finally {
                 removeKeys(clients, prefix);
             }
@@ -182,22 +190,22 @@ final class Torture {
         return new RunPlan(
                 workloads,
                 nemeses,
-                wish.timing(),
+                options.timing(),
                 prefix,
-                wish.seed(),
-                wish.isOwnCluster() ? EqualMembers::check : EqualMembers::checkBusy);
+                options.seed(),
+                options.isOwnCluster() ? EqualMembers::check : EqualMembers::checkBusy);
     }
 
     private RunDriver.Ran run(Arena arena, RunPlan task)
             throws IOException, InterruptedException, Refused {
         tellLeftOut(arena, task.nemeses());
         // Already now: a run that is killed is known by it.
-        RunFolder.write(wish.folder(), about(Map.of()));
-        var runner = new RunDriver(arena, task, wish.folder());
+        RunFolder.write(options.folder(), about(Map.of()));
+        var runner = new RunDriver(arena, task, options.folder());
         running.set(runner);
-        var wanted = wish.mutant().map(Mutant::anomalies).orElse(List.of());
+        var wanted = options.mutant().map(Mutant::anomalies).orElse(List.of());
         try (var _ = Progress.of(runner, out);
-                var _ = EarlyChecker.of(wish.folder(), task.workloads(), wanted, runner::stop)) {
+                var _ = EarlyChecker.of(options.folder(), task.workloads(), wanted, runner::stop)) {
             return runner.run();
         }
     }
@@ -220,15 +228,15 @@ final class Torture {
 
     private RunFolder.About about(Map<String, String> capabilities) {
         return new RunFolder.About(
-                String.valueOf(wish.folder().getFileName()), facts(), capabilities);
+                String.valueOf(options.folder().getFileName()), facts(), capabilities);
     }
 
     private Map<String, String> facts() {
         var facts = new LinkedHashMap<String, String>();
-        facts.put("seed", Long.toString(wish.seed()));
+        facts.put("seed", Long.toString(options.seed()));
         facts.put("startWallUtc", begin.toString());
-        facts.put("seconds", Long.toString(wish.time().toSeconds()));
-        if (wish.isOwnCluster()) {
+        facts.put("seconds", Long.toString(options.time().toSeconds()));
+        if (options.isOwnCluster()) {
             facts.put("product", version());
             facts.put(
                     "source",
@@ -240,17 +248,19 @@ final class Torture {
         facts.put("jdk", Runtime.version().toString());
         facts.put("system", System.getProperty("os.name") + " " + System.getProperty("os.version"));
         facts.put("nodes", Integer.toString(nodes()));
-        facts.put("topology", wish.isOwnCluster() ? wish.modeName() : wish.endpoints().toString());
-        facts.put("workloads", String.join(",", wish.workloads()));
-        facts.put("nemeses", String.join(",", wish.nemeses()));
-        wish.mutant().ifPresent(mutant -> facts.put("mutant", mutant.name()));
-        facts.put("settings", wish.settings().toString());
-        facts.put("replay", wish.command());
+        facts.put(
+                "topology",
+                options.isOwnCluster() ? options.modeName() : options.endpoints().toString());
+        facts.put("workloads", String.join(",", options.workloads()));
+        facts.put("nemeses", String.join(",", options.nemeses()));
+        options.mutant().ifPresent(mutant -> facts.put("mutant", mutant.name()));
+        facts.put("settings", options.settings().toString());
+        facts.put("replay", options.command());
         return facts;
     }
 
     private int nodes() {
-        return wish.isOwnCluster() ? wish.nodes() : wish.endpoints().size();
+        return options.isOwnCluster() ? options.nodes() : options.endpoints().size();
     }
 
     /// The product's jars must be those of the present sources.
@@ -300,14 +310,14 @@ final class Torture {
     /// What this machine allows, and what of the wished could be done.
     private Map<String, String> capabilities(RunDriver.Ran ran) {
         var capabilities = new LinkedHashMap<String, String>();
-        if (wish.isOwnCluster()) {
+        if (options.isOwnCluster()) {
             for (var row : Capabilities.probe().rows()) {
                 capabilities.put(row.name(), row.obstacle().orElse(""));
             }
             capabilities.put(
                     "disks and clocks (preloaded)", DryRunArena.withoutEmulation().orElse(""));
         }
-        for (var nemesis : Nemeses.standard().named(wish.nemeses())) {
+        for (var nemesis : Nemeses.standard().named(options.nemeses())) {
             var name = Nemeses.name(nemesis);
             capabilities.put(name, ran.left().getOrDefault(name, ""));
         }

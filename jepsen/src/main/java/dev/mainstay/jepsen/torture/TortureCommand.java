@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `mainstay torture`: what is asked for, checked before anything is started.
+/// The command line of `mainstay torture`, which is validated before anything starts.
 @Command(
         name = "mainstay torture",
         mixinStandardHelpOptions = true,
@@ -150,12 +150,12 @@ final class TortureCommand implements Callable<Integer> {
         if (checked != null) {
             return check(checked);
         }
-        var wish = wish();
-        var torture = new Torture(wish, out);
+        var options = wish();
+        var torture = new Torture(options, out);
         Signals.onInterrupt(torture::stop);
         var result = torture.run();
-        out.println("report: " + wish.folder().resolve("report.html"));
-        out.println(result.summary(Long.toString(wish.seed())));
+        out.println("report: " + options.folder().resolve("report.html"));
+        out.println(result.summary(Long.toString(options.seed())));
         return result.isValid() ? 0 : INVALID;
     }
 

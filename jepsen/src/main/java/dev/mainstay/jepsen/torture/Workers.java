@@ -37,7 +37,8 @@ final class Workers {
                     System.nanoTime() + ThreadLocalRandom.current().nextLong(Math.max(1, interval));
             while (!stop.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 worker.step();
-                // Who was held up does not hurry afterwards: that would hide how long it was.
+                // A delayed worker does not catch up afterwards, which would hide the length of the
+                // delay.
                 next = Math.max(next + interval, System.nanoTime());
             }
         } catch (InterruptedException e) {

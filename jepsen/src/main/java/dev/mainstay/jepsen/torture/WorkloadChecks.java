@@ -14,8 +14,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// Lets the checkers of all workloads judge, two workloads at a time, and one if their histories
-/// are long: two would not fit into memory.
+/// Runs the checkers of all workloads, two workloads at a time. Long histories are checked one at a
+/// time, because two would not fit in memory.
 final class WorkloadChecks {
 
     // Two of this size have half of the heap that the command gives itself.

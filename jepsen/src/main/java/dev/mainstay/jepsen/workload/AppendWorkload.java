@@ -15,7 +15,7 @@ import dev.mainstay.jepsen.checker.ListAppend;
 import dev.mainstay.jepsen.checker.RevisionFloor;
 import dev.mainstay.jepsen.history.OpFailure;
 import dev.mainstay.jepsen.workload.ListSteps.Step;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,27 +51,27 @@ final class AppendWorkload implements Workload {
 
     @Override
     public List<Worker> workers(WorkloadTarget site) {
-        var place = new WorkloadScope(site, name());
+        var scope = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         for (var i = 0; i < 2 * site.nodes(); i++) {
-            var client = place.client();
-            var random = place.random(i);
+            var client = scope.client();
+            var random = scope.random(i);
             var node = i % site.nodes();
             workers.add(
                     new SteppingWorker(
-                            TRANSACTIONS_PER_SECOND, () -> transact(place, client, node, random)));
+                            TRANSACTIONS_PER_SECOND, () -> transact(scope, client, node, random)));
         }
         return workers;
     }
 
     private void transact(
-            WorkloadScope place, RecordingClient client, int node, RandomGenerator random)
+            WorkloadScope scope, RecordingClient client, int node, RandomGenerator random)
             throws InterruptedException {
         var steps = lists.next(random);
         var isReadOnly = steps.stream().noneMatch(Step::isAppend);
         var about = WorkloadScope.at(node, isReadOnly ? "strict" : "");
-        var question = new Question("txn", ListSteps.asked(steps), about);
-        var body = new Body(place, place.pinned(node), steps);
+        var question = new Invocation("txn", ListSteps.asked(steps), about);
+        var body = new Body(scope, scope.pinned(node), steps);
         if (isReadOnly) {
             var _ = client.read(question, body::run, Done::reply);
         } else if (client.write(question, body::run, Done::reply).isEmpty()) {
@@ -209,23 +209,23 @@ final class AppendWorkload implements Workload {
     /// Reads all keys that ever were, the newest ones at every node.
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
-        var place = new WorkloadScope(site, name());
-        var client = place.client();
-        readAll(place, client, lists.allKeys(), 1);
-        readAll(place, client, lists.liveKeys(), site.nodes());
+        var scope = new WorkloadScope(site, name());
+        var client = scope.client();
+        readAll(scope, client, lists.allKeys(), 1);
+        readAll(scope, client, lists.liveKeys(), site.nodes());
     }
 
     private static void readAll(
-            WorkloadScope place, RecordingClient client, List<Long> keys, int nodes)
+            WorkloadScope scope, RecordingClient client, List<Long> keys, int nodes)
             throws InterruptedException {
         for (var from = 0; from < keys.size(); from += KEYS_PER_FINAL_READ) {
             var to = Math.min(keys.size(), from + KEYS_PER_FINAL_READ);
             var steps = keys.subList(from, to).stream().map(key -> new Step(key, 0)).toList();
             for (var i = 0; i < nodes; i++) {
-                var node = (from + i) % place.site().nodes();
-                var body = new Body(place, place.pinned(node), steps);
+                var node = (from + i) % scope.site().nodes();
+                var body = new Body(scope, scope.pinned(node), steps);
                 var question =
-                        new Question(
+                        new Invocation(
                                 "txn", ListSteps.asked(steps), WorkloadScope.at(node, "strict"));
                 RecordingClient.insist(() -> client.read(question, body::run, Done::reply));
             }

@@ -3,7 +3,7 @@ package dev.mainstay.jepsen.workload;
 import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.Event;
 import dev.mainstay.jepsen.history.OpFailure;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ final class BankReader implements Worker {
                     Event.Type.FAIL,
                     new OpFailure(OpFailure.Kind.NOT_SENT, "the node does not lead any more"));
 
-    private final WorkloadScope place;
+    private final WorkloadScope scope;
     private final BankTables tables;
     private final CallMetadata about;
     private final double perSecond;
@@ -26,34 +26,34 @@ final class BankReader implements Worker {
     private RecordingClient client;
 
     private BankReader(
-            WorkloadScope place,
+            WorkloadScope scope,
             BankTables tables,
             CallMetadata about,
             SqlLink link,
             double perSecond) {
-        this.place = place;
+        this.scope = scope;
         this.tables = tables;
         this.about = about;
         this.perSecond = perSecond;
         this.link = link;
-        this.client = place.client();
+        this.client = scope.client();
     }
 
-    static BankReader ofLeader(WorkloadScope place, BankTables tables, double perSecond) {
-        var link = SqlLink.toLeader(place.site(), Connection.TRANSACTION_READ_COMMITTED);
+    static BankReader ofLeader(WorkloadScope scope, BankTables tables, double perSecond) {
+        var link = SqlLink.toLeader(scope.site(), Connection.TRANSACTION_READ_COMMITTED);
         return new BankReader(
-                place, tables, CallMetadata.NOTHING.withMode("strict"), link, perSecond);
+                scope, tables, CallMetadata.NOTHING.withMode("strict"), link, perSecond);
     }
 
     /// In the mode that is the default there, which promises at least as much.
-    static BankReader local(WorkloadScope place, BankTables tables, int node, double perSecond) {
-        var link = SqlLink.toNode(place.site(), node);
-        return new BankReader(place, tables, WorkloadScope.at(node, "local"), link, perSecond);
+    static BankReader local(WorkloadScope scope, BankTables tables, int node, double perSecond) {
+        var link = SqlLink.toNode(scope.site(), node);
+        return new BankReader(scope, tables, WorkloadScope.at(node, "local"), link, perSecond);
     }
 
-    static BankReader strict(WorkloadScope place, BankTables tables, int node, double perSecond) {
-        var link = SqlLink.toNode(place.site(), node, "ha.read_mode=strict");
-        return new BankReader(place, tables, WorkloadScope.at(node, "strict"), link, perSecond);
+    static BankReader strict(WorkloadScope scope, BankTables tables, int node, double perSecond) {
+        var link = SqlLink.toNode(scope.site(), node, "ha.read_mode=strict");
+        return new BankReader(scope, tables, WorkloadScope.at(node, "strict"), link, perSecond);
     }
 
     @Override
@@ -85,10 +85,10 @@ final class BankReader implements Worker {
             String function, RecordingClient.Call<T> call, Function<T, Object> value)
             throws InterruptedException {
         if (!link.isOpen()) {
-            client = place.client();
+            client = scope.client();
         }
         return client.read(
-                new Question(function, null, about),
+                new Invocation(function, null, about),
                 call,
                 answer -> ReplyEvents.ok(value.apply(answer), 0));
     }

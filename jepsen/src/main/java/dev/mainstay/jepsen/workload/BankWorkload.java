@@ -4,7 +4,7 @@ import dev.mainstay.jepsen.checker.Availability;
 import dev.mainstay.jepsen.checker.BankChecker;
 import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.history.CallMetadata;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,22 +74,22 @@ final class BankWorkload implements Workload {
 
     @Override
     public List<Worker> workers(WorkloadTarget site) {
-        var place = new WorkloadScope(site, name());
+        var scope = new WorkloadScope(site, name());
         var tables = new BankTables(site);
         List<Worker> workers = new ArrayList<>();
         for (var node = 0; node < site.nodes(); node++) {
-            workers.add(teller(place, tables, node));
-            workers.add(BankReader.local(place, tables, node, READS_PER_SECOND));
-            workers.add(BankReader.strict(place, tables, node, STRICT_READS_PER_SECOND));
+            workers.add(teller(scope, tables, node));
+            workers.add(BankReader.local(scope, tables, node, READS_PER_SECOND));
+            workers.add(BankReader.strict(scope, tables, node, STRICT_READS_PER_SECOND));
         }
-        workers.add(BankReader.ofLeader(place, tables, STRICT_READS_PER_SECOND));
+        workers.add(BankReader.ofLeader(scope, tables, STRICT_READS_PER_SECOND));
         return workers;
     }
 
-    private Worker teller(WorkloadScope place, BankTables tables, int who) {
-        var client = place.client();
-        var random = place.random(who);
-        var link = SqlLink.ofWriter(place.site(), who, Connection.TRANSACTION_READ_COMMITTED);
+    private Worker teller(WorkloadScope scope, BankTables tables, int who) {
+        var client = scope.client();
+        var random = scope.random(who);
+        var link = SqlLink.ofWriter(scope.site(), who, Connection.TRANSACTION_READ_COMMITTED);
         return new SteppingWorker(
                 TRANSFERS_PER_SECOND, () -> transfer(tables, client, link, random), link::close);
     }
@@ -104,7 +104,7 @@ final class BankWorkload implements Workload {
         var locksFirst = random.nextBoolean();
         var _ =
                 client.write(
-                        new Question("transfer", order.tree(null, null), CallMetadata.NOTHING),
+                        new Invocation("transfer", order.tree(null, null), CallMetadata.NOTHING),
                         () -> link.run(c -> tables.transfer(c, order, locksFirst)),
                         done -> ReplyEvents.ok(done, 0));
     }
@@ -112,14 +112,14 @@ final class BankWorkload implements Workload {
     /// What the leader shows must come to every node; then each shows its ledger.
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
-        var place = new WorkloadScope(site, name());
+        var scope = new WorkloadScope(site, name());
         var tables = new BankTables(site);
         List<Long> last;
-        try (var leader = BankReader.ofLeader(place, tables, 1)) {
+        try (var leader = BankReader.ofLeader(scope, tables, 1)) {
             last = SqlLink.insist(leader::read);
         }
         for (var node = 0; node < site.nodes(); node++) {
-            try (var reader = BankReader.local(place, tables, node, 1)) {
+            try (var reader = BankReader.local(scope, tables, node, 1)) {
                 var _ = SqlLink.insist(() -> reader.read().filter(now -> isAsNew(now, last)));
                 var _ = SqlLink.insist(reader::ledger);
             }

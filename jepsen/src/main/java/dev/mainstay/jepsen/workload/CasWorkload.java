@@ -11,7 +11,7 @@ import dev.mainstay.jepsen.checker.Linearizability;
 import dev.mainstay.jepsen.checker.RegisterModel;
 import dev.mainstay.jepsen.checker.RevisionFloor;
 import dev.mainstay.jepsen.history.CallMetadata;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,34 +46,34 @@ final class CasWorkload implements Workload {
 
     @Override
     public List<Worker> workers(WorkloadTarget site) {
-        var place = new WorkloadScope(site, name());
+        var scope = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         for (var i = 0; i < 2 * site.nodes(); i++) {
-            var client = place.client();
-            var random = place.random(i);
+            var client = scope.client();
+            var random = scope.random(i);
             var node = i % site.nodes();
             workers.add(
-                    new SteppingWorker(STEPS_PER_SECOND, () -> step(place, client, node, random)));
+                    new SteppingWorker(STEPS_PER_SECOND, () -> step(scope, client, node, random)));
         }
         return workers;
     }
 
     /// Reads a key, then changes what it saw, or deletes it.
-    private void step(WorkloadScope place, RecordingClient client, int node, RandomGenerator random)
+    private void step(WorkloadScope scope, RecordingClient client, int node, RandomGenerator random)
             throws InterruptedException {
         var key = keys.next(random);
-        var seen = RegisterWorkload.read(place, client, node, key);
+        var seen = RegisterWorkload.read(scope, client, node, key);
         var isPinned = random.nextBoolean();
-        var database = isPinned ? place.pinned(node) : place.site().database();
+        var database = isPinned ? scope.pinned(node) : scope.site().database();
         var writer =
                 new Writer(
                         client,
                         database,
                         isPinned ? WorkloadScope.at(node, "") : CallMetadata.NOTHING);
         if (random.nextInt(100) < DELETES_PERCENT) {
-            delete(writer, place.key(key), key);
+            delete(writer, scope.key(key), key);
         } else if (seen.isPresent()) {
-            var change = new Change(place.key(key), key, WorkloadScope.valueOf(seen.get()));
+            var change = new Change(scope.key(key), key, WorkloadScope.valueOf(seen.get()));
             cas(
                     writer,
                     change,
@@ -103,7 +103,7 @@ final class CasWorkload implements Workload {
         var done =
                 writer.client()
                         .write(
-                                new Question("cas", tree, writer.about()),
+                                new Invocation("cas", tree, writer.about()),
                                 () ->
                                         writer.database()
                                                 .transaction(Transaction.when(condition).then(put)),
@@ -121,7 +121,7 @@ final class CasWorkload implements Workload {
         var done =
                 writer.client()
                         .write(
-                                new Question("write", tree, writer.about()),
+                                new Invocation("write", tree, writer.about()),
                                 () -> writer.database().delete(name),
                                 result -> ReplyEvents.ok(tree, result.revision()));
         if (done.isEmpty()) {

@@ -21,7 +21,7 @@ import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.CounterChecker;
 import dev.mainstay.jepsen.checker.RevisionFloor;
 import dev.mainstay.jepsen.history.CallMetadata;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ final class CounterWorkload implements Workload {
     public List<Worker> workers(WorkloadTarget site) {
         List<Worker> workers = new ArrayList<>();
         for (var i = 0; i < 2 * site.nodes(); i++) {
-            var hand = new Hand(new WorkloadScope(site, name()), i);
+            var hand = new CounterClient(new WorkloadScope(site, name()), i);
             workers.add(new SteppingWorker(STEPS_PER_SECOND, hand::step, hand::close));
         }
         return workers;
@@ -84,18 +84,18 @@ final class CounterWorkload implements Workload {
     }
 
     /// One client. For one thread.
-    private final class Hand {
+    private final class CounterClient {
 
-        private final WorkloadScope place;
+        private final WorkloadScope scope;
         private final RecordingClient client;
         private final RandomGenerator random;
         private final List<RawNode> nodes;
 
-        Hand(WorkloadScope place, int who) {
-            this.place = place;
-            client = place.client();
-            random = place.random(who);
-            nodes = place.site().endpoints().stream().map(RawNode::new).toList();
+        CounterClient(WorkloadScope scope, int who) {
+            this.scope = scope;
+            client = scope.client();
+            random = scope.random(who);
+            nodes = scope.site().endpoints().stream().map(RawNode::new).toList();
         }
 
         void step() throws InterruptedException {
@@ -121,25 +121,25 @@ final class CounterWorkload implements Workload {
         }
 
         private String counterKey(long counter) {
-            return place.key("value/" + counter);
+            return scope.key("value/" + counter);
         }
 
         private String additionsKey(long counter) {
-            return place.key("additions/" + counter + "/");
+            return scope.key("additions/" + counter + "/");
         }
 
         /// @param isRaw without the SDK, and with time-outs so short that some come too early
         private void add(boolean isRaw) throws InterruptedException {
             TransactionId transaction;
             try {
-                transaction = place.site().database().newTransactionId();
+                transaction = scope.site().database().newTransactionId();
             } catch (MainstayException e) {
                 return; // Nothing was sent yet.
             }
             var id = ids.incrementAndGet();
             var addition = new Addition(id / ADDITIONS_PER_COUNTER, id, transaction);
             var tree = ReplyEvents.tree(addition.counter(), id);
-            var question = new Question("add", tree, CallMetadata.NOTHING);
+            var question = new Invocation("add", tree, CallMetadata.NOTHING);
             var isDone =
                     isRaw
                             ? client.write(
@@ -161,7 +161,7 @@ final class CounterWorkload implements Workload {
         private long addBySdk(Addition addition) throws InterruptedException {
             var counter = addition.counter();
             var number = Long.toString(addition.id());
-            return place.site()
+            return scope.site()
                     .database()
                     .transaction(
                             Transaction.of(
@@ -244,10 +244,10 @@ final class CounterWorkload implements Workload {
             }
             var again = addition.get();
             var node = random.nextInt(nodes.size());
-            var timeout = place.site().callTimeout();
+            var timeout = scope.site().callTimeout();
             var _ =
                     client.read(
-                            new Question(
+                            new Invocation(
                                     "repeat",
                                     ReplyEvents.tree(again.counter(), again.id(), null),
                                     WorkloadScope.at(node, "repeat")),
@@ -281,11 +281,11 @@ final class CounterWorkload implements Workload {
 
         private Optional<Outcome> outcome(Addition addition) throws InterruptedException {
             return client.read(
-                    new Question(
+                    new Invocation(
                             "outcome",
                             ReplyEvents.tree(addition.counter(), addition.id(), null, null),
                             CallMetadata.NOTHING.withMode("outcome")),
-                    () -> place.site().database().outcome(addition.transaction()),
+                    () -> scope.site().database().outcome(addition.transaction()),
                     outcome ->
                             ReplyEvents.ok(
                                     ReplyEvents.tree(
@@ -306,11 +306,11 @@ final class CounterWorkload implements Workload {
 
         private Optional<RangeResult> read(int node, long counter) throws InterruptedException {
             return client.read(
-                    new Question(
+                    new Invocation(
                             "read",
                             ReplyEvents.tree(counter, null),
                             WorkloadScope.at(node, "strict")),
-                    () -> place.pinned(node).get(counterKey(counter), ReadMode.strict()),
+                    () -> scope.pinned(node).get(counterKey(counter), ReadMode.strict()),
                     found ->
                             ReplyEvents.ok(
                                     ReplyEvents.tree(
@@ -323,11 +323,11 @@ final class CounterWorkload implements Workload {
             var range = KeyRange.prefix(additionsKey(counter));
             var options = RangeOptions.DEFAULT.keysOnly().mode(ReadMode.strict());
             return client.read(
-                    new Question(
+                    new Invocation(
                             "details",
                             ReplyEvents.tree(counter, null),
                             WorkloadScope.at(node, "strict")),
-                    () -> place.pinned(node).getAll(range, options),
+                    () -> scope.pinned(node).getAll(range, options),
                     found ->
                             ReplyEvents.ok(
                                     ReplyEvents.tree(counter, times(found.entries())),
@@ -369,7 +369,7 @@ final class CounterWorkload implements Workload {
 
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
-        var hand = new Hand(new WorkloadScope(site, name()), 2 * site.nodes());
+        var hand = new CounterClient(new WorkloadScope(site, name()), 2 * site.nodes());
         try {
             hand.finish();
         } finally {

@@ -4,31 +4,32 @@ import com.google.protobuf.ByteString;
 import dev.mainstay.client.proto.PutRequest;
 import dev.mainstay.client.proto.RangeRequest;
 import dev.mainstay.client.proto.RangeResponse;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.util.Optional;
 
 /// Registers as etcd's clients use them: one node's etcd API, without ids and second tries. For one
 /// thread.
 final class EtcdRegisters implements AutoCloseable {
 
-    private final WorkloadScope place;
+    private final WorkloadScope scope;
     private final RecordingClient client;
     private final int node;
     private final RawNode api;
 
-    EtcdRegisters(WorkloadScope place, RecordingClient client, int node) {
-        this.place = place;
+    EtcdRegisters(WorkloadScope scope, RecordingClient client, int node) {
+        this.scope = scope;
         this.client = client;
         this.node = node;
-        api = new RawNode(place.site().endpoints().get(node));
+        api = new RawNode(scope.site().endpoints().get(node));
     }
 
     /// A default read: linearizable.
     Optional<RangeResponse> read(long key) throws InterruptedException {
         var request = RangeRequest.newBuilder().setKey(name(key)).build();
         return client.read(
-                new Question("read", ReplyEvents.tree(key, null), WorkloadScope.at(node, "strict")),
-                () -> api.kv(place.site().callTimeout()).range(request),
+                new Invocation(
+                        "read", ReplyEvents.tree(key, null), WorkloadScope.at(node, "strict")),
+                () -> api.kv(scope.site().callTimeout()).range(request),
                 found ->
                         ReplyEvents.ok(
                                 ReplyEvents.tree(key, value(found)),
@@ -44,14 +45,14 @@ final class EtcdRegisters implements AutoCloseable {
                         .setValue(ByteString.copyFromUtf8(Long.toString(value)))
                         .build();
         return client.write(
-                        new Question("write", tree, WorkloadScope.at(node, "")),
-                        () -> api.kv(place.site().callTimeout()).put(request),
+                        new Invocation("write", tree, WorkloadScope.at(node, "")),
+                        () -> api.kv(scope.site().callTimeout()).put(request),
                         put -> ReplyEvents.ok(tree, put.getHeader().getRevision()))
                 .isPresent();
     }
 
     private ByteString name(long key) {
-        return ByteString.copyFromUtf8(place.key(key));
+        return ByteString.copyFromUtf8(scope.key(key));
     }
 
     private static long value(RangeResponse found) {

@@ -12,10 +12,10 @@ import io.grpc.Status;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/// What a call that did not end well is in a history: certainly nothing, or unknown.
+/// Classifies a failed call for the history: it certainly had no effect, or its outcome is unknown.
 ///
-/// A read has no effect, so a read that fails is always [Event.Type#FAIL]. A write is unknown
-/// unless the exception says for certain that it was not carried out.
+/// A failed read is always [Event.Type#FAIL], because reads have no effect. A failed write is
+/// unknown unless the exception proves that it was not executed.
 ///
 /// @param type [Event.Type#FAIL] or [Event.Type#INFO]
 record FailedCalls(Event.Type type, OpFailure failure) {

@@ -6,7 +6,7 @@ import dev.mainstay.client.proto.LeaseGrantRequest;
 import dev.mainstay.client.proto.LeaseKeepAliveRequest;
 import dev.mainstay.client.proto.LeaseKeepAliveResponse;
 import dev.mainstay.client.proto.LeaseRevokeRequest;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -19,10 +19,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
-/// Lives through one lease after the other: grants it, puts its key, keeps it alive for a while,
-/// then revokes it or lets it run out, and looks at its key all the time. One thread.
+/// A client that uses one lease after another. It grants the lease, attaches a key, renews it for a
+/// while, and then revokes it or lets it expire, reading the key throughout. Used by one thread.
 ///
-/// It keeps leases alive itself, over raw streams, because every renewal must be in the history.
+/// It renews over raw streams instead of the SDK, because every renewal must be in the history.
 final class LeaseHolder {
 
     private static final int TTL_MIN = 2;
@@ -39,7 +39,7 @@ final class LeaseHolder {
         ENDING
     }
 
-    private final WorkloadScope place;
+    private final WorkloadScope scope;
     private final RecordingClient client;
     private final RandomGenerator random;
     private final AtomicLong leases;
@@ -52,12 +52,12 @@ final class LeaseHolder {
     private long renewAt;
     private long giveUpAt;
 
-    LeaseHolder(WorkloadScope place, int who, AtomicLong leases) {
-        this.place = place;
-        this.client = place.client();
-        this.random = place.random(who);
+    LeaseHolder(WorkloadScope scope, int who, AtomicLong leases) {
+        this.scope = scope;
+        this.client = scope.client();
+        this.random = scope.random(who);
         this.leases = leases;
-        this.nodes = place.site().endpoints().stream().map(RawNode::new).toList();
+        this.nodes = scope.site().endpoints().stream().map(RawNode::new).toList();
     }
 
     void step() throws InterruptedException {
@@ -74,7 +74,7 @@ final class LeaseHolder {
     }
 
     private String key() {
-        return place.key("lease/" + lease);
+        return scope.key("lease/" + lease);
     }
 
     private RawNode anyNode() {
@@ -82,7 +82,7 @@ final class LeaseHolder {
     }
 
     private Duration timeout() {
-        return place.site().callTimeout();
+        return scope.site().callTimeout();
     }
 
     private void grant() throws InterruptedException {
@@ -105,7 +105,7 @@ final class LeaseHolder {
 
     /// Unlike those of other runs on the same cluster.
     private long id() {
-        return (place.site().seed() * 1_000_003 + place.site().prefix().hashCode()) << 24 >>> 1
+        return (scope.site().seed() * 1_000_003 + scope.site().prefix().hashCode()) << 24 >>> 1
                 | lease;
     }
 
@@ -119,14 +119,14 @@ final class LeaseHolder {
         var attached =
                 client.write(
                         LeaseWorkload.question("attach", tree),
-                        () -> place.site().database().put(key(), "", options),
+                        () -> scope.site().database().put(key(), "", options),
                         put -> ReplyEvents.ok(tree, put.revision()));
         phase = attached.isPresent() ? Phase.ALIVE : Phase.NONE;
     }
 
     private void live() throws InterruptedException {
         if (System.nanoTime() - renewAt < 0) {
-            var _ = look();
+            var _ = readKey();
         } else if (renewalsLeft > 0) {
             renewalsLeft--;
             renewedNow();
@@ -141,21 +141,21 @@ final class LeaseHolder {
     }
 
     private void awaitEnd() throws InterruptedException {
-        if (!look() || System.nanoTime() - giveUpAt > 0) {
+        if (!readKey() || System.nanoTime() - giveUpAt > 0) {
             phase = Phase.NONE;
         }
     }
 
     /// Whether its key may still be there.
-    private boolean look() throws InterruptedException {
+    private boolean readKey() throws InterruptedException {
         var node = random.nextInt(nodes.size());
         var found =
                 client.read(
-                        new Question(
+                        new Invocation(
                                 "look",
                                 ReplyEvents.tree(lease, null),
                                 WorkloadScope.at(node, "strict")),
-                        () -> place.pinned(node).get(key(), ReadMode.strict()),
+                        () -> scope.pinned(node).get(key(), ReadMode.strict()),
                         answer ->
                                 ReplyEvents.ok(
                                         ReplyEvents.tree(lease, answer.count()),

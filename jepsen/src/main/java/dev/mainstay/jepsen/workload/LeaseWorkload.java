@@ -6,7 +6,7 @@ import dev.mainstay.jepsen.checker.LeaseChecker;
 import dev.mainstay.jepsen.checker.LockChecker;
 import dev.mainstay.jepsen.checker.RevisionFloor;
 import dev.mainstay.jepsen.history.CallMetadata;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,34 +41,34 @@ final class LeaseWorkload implements Workload {
 
     @Override
     public List<Worker> workers(WorkloadTarget site) {
-        var place = new WorkloadScope(site, name());
+        var scope = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         var who = 0;
         for (var i = 0; i < site.nodes(); i++) {
-            var holder = new LeaseHolder(place, who++, leases);
+            var holder = new LeaseHolder(scope, who++, leases);
             workers.add(new SteppingWorker(LEASE_STEPS_PER_SECOND, holder::step, holder::close));
         }
         for (var i = 0; i < 2 * LOCKS; i++) {
-            var holder = new LockHolder(place, who++, i % LOCKS);
+            var holder = new LockHolder(scope, who++, i % LOCKS);
             workers.add(new SteppingWorker(LOCK_STEPS_PER_SECOND, holder::step, holder::close));
         }
         for (var node = 0; node < site.nodes(); node++) {
-            workers.add(termWatcher(place, node));
+            workers.add(termWatcher(scope, node));
         }
         return workers;
     }
 
     /// Takes down who leads, as one node knows it.
-    private static Worker termWatcher(WorkloadScope place, int node) {
-        var client = place.client();
-        var database = place.pinned(node).withTimeout(TERM_TIMEOUT);
+    private static Worker termWatcher(WorkloadScope scope, int node) {
+        var client = scope.client();
+        var database = scope.pinned(node).withTimeout(TERM_TIMEOUT);
         return new SteppingWorker(
                 TERMS_PER_SECOND,
                 () -> {
                     var about = WorkloadScope.at(node, "");
                     var _ =
                             client.read(
-                                    new Question("term", ReplyEvents.tree((Object) null), about),
+                                    new Invocation("term", ReplyEvents.tree((Object) null), about),
                                     () -> database.admin().status(),
                                     status ->
                                             new ReplyEvents.Ok(
@@ -96,7 +96,7 @@ final class LeaseWorkload implements Workload {
                 Availability.ofCalls());
     }
 
-    static Question question(String function, Object value) {
-        return new Question(function, value, CallMetadata.NOTHING);
+    static Invocation question(String function, Object value) {
+        return new Invocation(function, value, CallMetadata.NOTHING);
     }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
-/// What transactions over lists shall do: reads and appends of a few live keys, elements never used
-/// twice. Thread-safe.
+/// Generates list-append transactions: reads and appends on a few live keys, with unique elements.
+/// Thread-safe.
 final class ListSteps {
 
     private static final int LIVE_KEYS = 8;

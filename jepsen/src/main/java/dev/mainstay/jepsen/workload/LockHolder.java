@@ -21,7 +21,7 @@ final class LockHolder {
     private static final int WRITES_MAX = 5;
     private static final int STALE_WRITES = 3;
 
-    private final WorkloadScope place;
+    private final WorkloadScope scope;
     private final RecordingClient client;
     private final RandomGenerator random;
     private final long number;
@@ -34,10 +34,10 @@ final class LockHolder {
 
     private record Held(Lease lease, Lock lock) {}
 
-    LockHolder(WorkloadScope place, int who, long number) {
-        this.place = place;
-        this.client = place.client();
-        this.random = place.random(who);
+    LockHolder(WorkloadScope scope, int who, long number) {
+        this.scope = scope;
+        this.client = scope.client();
+        this.random = scope.random(who);
         this.number = number;
     }
 
@@ -67,7 +67,7 @@ final class LockHolder {
     }
 
     private Database database() {
-        return place.site().database();
+        return scope.site().database();
     }
 
     private Optional<Held> acquire() throws InterruptedException {
@@ -80,7 +80,7 @@ final class LockHolder {
         var lock =
                 client.write(
                                 LeaseWorkload.question("acquire", ReplyEvents.tree(number, null)),
-                                () -> database().lock(place.key("lock/" + number), lease, PATIENCE),
+                                () -> database().lock(scope.key("lock/" + number), lease, PATIENCE),
                                 this::reply)
                         .flatMap(taken -> taken);
         if (lock.isEmpty()) {
@@ -98,7 +98,7 @@ final class LockHolder {
     private void write(Held by) throws InterruptedException {
         var value = ++writes;
         var tree = ReplyEvents.tree(number, by.lock().token(), value);
-        var put = Operation.put(place.key("fenced/" + number), Long.toString(value));
+        var put = Operation.put(scope.key("fenced/" + number), Long.toString(value));
         var _ =
                 client.write(
                         LeaseWorkload.question("fenced", tree),

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 /// queue, one other thread does the rest.
 final class RawWatch implements WatchSource {
 
-    private final WorkloadScope place;
+    private final WorkloadScope scope;
     private final boolean hasPrevious;
     private final RawNode node;
     private final StreamObserver<WatchRequest> requests;
@@ -30,11 +30,11 @@ final class RawWatch implements WatchSource {
     private final LinkedBlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
     private final long createdRevision;
 
-    RawWatch(WorkloadScope place, int node, long start, boolean hasPrevious)
+    RawWatch(WorkloadScope scope, int node, long start, boolean hasPrevious)
             throws InterruptedException {
-        this.place = place;
+        this.scope = scope;
         this.hasPrevious = hasPrevious;
-        this.node = new RawNode(place.site().endpoints().get(node));
+        this.node = new RawNode(scope.site().endpoints().get(node));
         this.requests = this.node.watches().watch(new Answers());
         var isOpen = false;
         try {
@@ -49,7 +49,7 @@ final class RawWatch implements WatchSource {
     }
 
     private WatchRequest create(long start) {
-        var range = KeyRange.prefix(place.root());
+        var range = KeyRange.prefix(scope.root());
         return WatchRequest.newBuilder()
                 .setCreateRequest(
                         WatchCreateRequest.newBuilder()
@@ -63,7 +63,7 @@ final class RawWatch implements WatchSource {
 
     private long awaitCreated() throws InterruptedException {
         try {
-            return created.get(place.site().callTimeout().toMillis(), TimeUnit.MILLISECONDS);
+            return created.get(scope.site().callTimeout().toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw Status.DEADLINE_EXCEEDED.asRuntimeException();
         } catch (ExecutionException e) {
@@ -130,7 +130,7 @@ final class RawWatch implements WatchSource {
 
     private Object tree(Event event) {
         var key = event.getKv().getKey().toStringUtf8();
-        var name = key.startsWith(place.root()) ? key.substring(place.root().length()) : key;
+        var name = key.startsWith(scope.root()) ? key.substring(scope.root().length()) : key;
         var previous = hasPrevious ? previous(event) : -1;
         return event.getType() == Event.EventType.DELETE
                 ? ReplyEvents.tree("delete", name, 0L, 0L, 0L, previous)

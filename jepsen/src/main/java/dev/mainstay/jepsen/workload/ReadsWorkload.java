@@ -11,7 +11,7 @@ import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.ReadModesChecker;
 import dev.mainstay.jepsen.checker.RevisionFloor;
 import dev.mainstay.jepsen.history.CallMetadata;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,43 +49,43 @@ final class ReadsWorkload implements Workload {
     /// one that goes from node to node with its token.
     @Override
     public List<Worker> workers(WorkloadTarget site) {
-        var place = new WorkloadScope(site, name());
+        var scope = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         for (var node = 0; node < site.nodes(); node++) {
-            var reader = new Hand(place, node, "reader" + node);
+            var reader = new ReadsClient(scope, node, "reader" + node);
             var at = node;
             workers.add(new SteppingWorker(READS_PER_SECOND, () -> reader.readAt(at)));
         }
         for (var i = 0; i < 2; i++) {
-            var writer = new Hand(place, site.nodes() + i, "writer" + i);
+            var writer = new ReadsClient(scope, site.nodes() + i, "writer" + i);
             workers.add(
                     new SteppingWorker(WRITES_PER_SECOND, () -> writer.write(site.database(), "")));
         }
-        var roaming = new Hand(place, site.nodes() + 2, "roaming");
+        var roaming = new ReadsClient(scope, site.nodes() + 2, "roaming");
         var session = site.database().session();
         workers.add(
                 new SteppingWorker(SESSION_STEPS_PER_SECOND, () -> roaming.useRoaming(session)));
-        var wandering = new Hand(place, site.nodes() + 3, "wandering");
+        var wandering = new ReadsClient(scope, site.nodes() + 3, "wandering");
         workers.add(new SteppingWorker(SESSION_STEPS_PER_SECOND, wandering::useAnyNode));
         return workers;
     }
 
     /// One client with its name. For one thread.
-    private final class Hand {
+    private final class ReadsClient {
 
-        private final WorkloadScope place;
+        private final WorkloadScope scope;
         private final RecordingClient client;
         private final RandomGenerator random;
         private final String name;
         private final KeyRange range;
         private long token;
 
-        Hand(WorkloadScope place, int who, String name) {
-            this.place = place;
-            this.client = place.client();
-            this.random = place.random(who);
+        ReadsClient(WorkloadScope scope, int who, String name) {
+            this.scope = scope;
+            this.client = scope.client();
+            this.random = scope.random(who);
             this.name = name;
-            this.range = KeyRange.prefix(place.root());
+            this.range = KeyRange.prefix(scope.root());
         }
 
         void readAt(int node) throws InterruptedException {
@@ -110,7 +110,7 @@ final class ReadsWorkload implements Workload {
         private Optional<RangeResult> read(int node, String label, ReadMode mode)
                 throws InterruptedException {
             return read(
-                    place.pinned(node),
+                    scope.pinned(node),
                     WorkloadScope.at(node, label),
                     RangeOptions.DEFAULT.mode(mode));
         }
@@ -121,7 +121,8 @@ final class ReadsWorkload implements Workload {
             var asked = token;
             var found =
                     client.read(
-                            new Question("read", ReplyEvents.tree(name, asked, null, null), about),
+                            new Invocation(
+                                    "read", ReplyEvents.tree(name, asked, null, null), about),
                             () -> store.getAll(range, options),
                             answer -> ReplyEvents.ok(tree(asked, answer), answer.revision()));
             found.ifPresent(answer -> saw(answer.revision()));
@@ -131,7 +132,7 @@ final class ReadsWorkload implements Workload {
         private Object tree(long asked, RangeResult answer) {
             List<Object> rows = new ArrayList<>();
             for (var entry : answer.entries()) {
-                var key = entry.key().text().substring(place.root().length());
+                var key = entry.key().text().substring(scope.root().length());
                 rows.add(ReplyEvents.tree(key, WorkloadScope.valueOf(entry), entry.modRevision()));
             }
             var staleness = answer.staleness();
@@ -151,11 +152,11 @@ final class ReadsWorkload implements Workload {
             var tree = ReplyEvents.tree(name, isDelete ? "delete" : "put", key, value);
             var done =
                     client.write(
-                            new Question("write", tree, CallMetadata.node(node)),
+                            new Invocation("write", tree, CallMetadata.node(node)),
                             () ->
                                     isDelete
-                                            ? store.delete(place.key(key)).revision()
-                                            : store.put(place.key(key), Long.toString(value))
+                                            ? store.delete(scope.key(key)).revision()
+                                            : store.put(scope.key(key), Long.toString(value))
                                                     .revision(),
                             revision -> ReplyEvents.ok(tree, revision));
             done.ifPresent(this::saw);
@@ -173,9 +174,9 @@ final class ReadsWorkload implements Workload {
 
         /// The token is carried by hand from node to node.
         void useAnyNode() throws InterruptedException {
-            var node = random.nextInt(place.site().nodes());
+            var node = random.nextInt(scope.site().nodes());
             if (random.nextInt(3) == 0) {
-                write(place.pinned(node), WorkloadTarget.nodeName(node));
+                write(scope.pinned(node), WorkloadTarget.nodeName(node));
             } else {
                 var _ = read(node, "session", ReadMode.session(token));
             }
@@ -184,7 +185,7 @@ final class ReadsWorkload implements Workload {
 
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
-        var hand = new Hand(new WorkloadScope(site, name()), site.nodes() + 4, "last");
+        var hand = new ReadsClient(new WorkloadScope(site, name()), site.nodes() + 4, "last");
         for (var node = 0; node < site.nodes(); node++) {
             var at = node;
             RecordingClient.insist(() -> hand.read(at, "strict", ReadMode.strict()));

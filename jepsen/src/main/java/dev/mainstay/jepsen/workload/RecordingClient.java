@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One client of a workload in the history: takes down each call with its end, and takes a new
-/// process number after an unknown one. For one thread.
+/// One client of a workload. It records each call and its completion in the history, and takes a
+/// new process number after an unknown outcome. Used by one thread.
 final class RecordingClient {
 
     private static final int TRIES_MAX = 10;
@@ -25,10 +25,10 @@ final class RecordingClient {
         this.process = recorder.newProcess();
     }
 
-    /// What is asked.
+    /// The invocation of a call.
     ///
-    /// @param value with `null` for what only the answer tells
-    record Question(String function, @Nullable Object value, CallMetadata about) {}
+    /// @param value has `null` for the parts that the response fills in
+    record Invocation(String function, @Nullable Object value, CallMetadata about) {}
 
     /// One call of the SDK, or of a raw stub.
     @FunctionalInterface
@@ -37,18 +37,19 @@ final class RecordingClient {
     }
 
     /// A call without effect; empty if it failed.
-    <T> Optional<T> read(Question question, Call<T> call, Function<T, ReplyEvents> reading)
+    <T> Optional<T> read(Invocation question, Call<T> call, Function<T, ReplyEvents> reading)
             throws InterruptedException {
         return ask(question, true, call, reading);
     }
 
     /// A call that changes something; empty if it failed or is unknown.
-    <T> Optional<T> write(Question question, Call<T> call, Function<T, ReplyEvents> reading)
+    <T> Optional<T> write(Invocation question, Call<T> call, Function<T, ReplyEvents> reading)
             throws InterruptedException {
         return ask(question, false, call, reading);
     }
 
-    /// Makes a call until it is answered; for final reads, without which nothing is proved.
+    /// Retries a call until it gets a response. Final reads need this, because nothing is proven
+    /// without them.
     static void insist(Call<Optional<?>> call) throws InterruptedException {
         for (var tries = 0; tries < TRIES_MAX; tries++) {
             if (call.run().isPresent()) {
@@ -59,13 +60,13 @@ final class RecordingClient {
     }
 
     /// What came without being asked for, such as the events of a watch.
-    void saw(Question question, long revision) {
+    void saw(Invocation question, long revision) {
         var invoke = invoke(question);
         recorder.ok(invoke, question.value(), question.about().at(revision, 0));
     }
 
     private <T> Optional<T> ask(
-            Question question, boolean isRead, Call<T> call, Function<T, ReplyEvents> reading)
+            Invocation question, boolean isRead, Call<T> call, Function<T, ReplyEvents> reading)
             throws InterruptedException {
         var invoke = invoke(question);
         T answer;
@@ -100,7 +101,7 @@ final class RecordingClient {
         };
     }
 
-    private Event invoke(Question question) {
+    private Event invoke(Invocation question) {
         return recorder.invoke(
                 process, workload, question.function(), question.value(), question.about());
     }

@@ -9,7 +9,7 @@ import dev.mainstay.jepsen.checker.Linearizability;
 import dev.mainstay.jepsen.checker.RegisterModel;
 import dev.mainstay.jepsen.checker.RevisionFloor;
 import dev.mainstay.jepsen.history.CallMetadata;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,31 +44,31 @@ final class RegisterWorkload implements Workload {
 
     @Override
     public List<Worker> workers(WorkloadTarget site) {
-        var place = new WorkloadScope(site, name());
+        var scope = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         for (var node = 0; node < site.nodes(); node++) {
-            workers.add(reader(place, node));
-            workers.add(writer(place, node));
+            workers.add(reader(scope, node));
+            workers.add(writer(scope, node));
         }
         return workers;
     }
 
     /// Half of its reads use the SDK, half etcd's API.
-    private Worker reader(WorkloadScope place, int node) {
-        var client = place.client();
-        var etcd = new EtcdRegisters(place, client, node);
-        var random = place.random(2 * node);
+    private Worker reader(WorkloadScope scope, int node) {
+        var client = scope.client();
+        var etcd = new EtcdRegisters(scope, client, node);
+        var random = scope.random(2 * node);
         return new SteppingWorker(
                 READS_PER_SECOND,
                 () -> {
                     var key = keys.next(random);
-                    var _ = random.nextBoolean() ? read(place, client, node, key) : etcd.read(key);
+                    var _ = random.nextBoolean() ? read(scope, client, node, key) : etcd.read(key);
                 },
                 etcd::close);
     }
 
-    private Worker writer(WorkloadScope place, int node) {
-        var writer = new Writer(place, node);
+    private Worker writer(WorkloadScope scope, int node) {
+        var writer = new Writer(scope, node);
         return new SteppingWorker(WRITES_PER_SECOND, writer::write, writer.etcd::close);
     }
 
@@ -76,18 +76,18 @@ final class RegisterWorkload implements Workload {
     /// uses etcd's API. For one thread.
     private final class Writer {
 
-        private final WorkloadScope place;
+        private final WorkloadScope scope;
         private final int node;
         private final RecordingClient client;
         private final EtcdRegisters etcd;
         private final RandomGenerator random;
 
-        Writer(WorkloadScope place, int node) {
-            this.place = place;
+        Writer(WorkloadScope scope, int node) {
+            this.scope = scope;
             this.node = node;
-            client = place.client();
-            etcd = new EtcdRegisters(place, client, node);
-            random = place.random(2 * node + 1);
+            client = scope.client();
+            etcd = new EtcdRegisters(scope, client, node);
+            random = scope.random(2 * node + 1);
         }
 
         void write() throws InterruptedException {
@@ -96,8 +96,8 @@ final class RegisterWorkload implements Workload {
             var isDone =
                     switch (random.nextInt(3)) {
                         case 0 -> etcd.write(key, value);
-                        case 1 -> put(place.pinned(node), WorkloadScope.at(node, ""), key, value);
-                        default -> put(place.site().database(), CallMetadata.NOTHING, key, value);
+                        case 1 -> put(scope.pinned(node), WorkloadScope.at(node, ""), key, value);
+                        default -> put(scope.site().database(), CallMetadata.NOTHING, key, value);
                     };
             if (!isDone) {
                 keys.unknown(key);
@@ -108,8 +108,8 @@ final class RegisterWorkload implements Workload {
                 throws InterruptedException {
             var tree = ReplyEvents.tree(key, value);
             return client.write(
-                            new Question("write", tree, about),
-                            () -> database.put(place.key(key), Long.toString(value)),
+                            new Invocation("write", tree, about),
+                            () -> database.put(scope.key(key), Long.toString(value)),
                             put -> ReplyEvents.ok(tree, put.revision()))
                     .isPresent();
         }
@@ -117,11 +117,12 @@ final class RegisterWorkload implements Workload {
 
     /// One strict read at one node.
     static Optional<RangeResult> read(
-            WorkloadScope place, RecordingClient client, int node, long key)
+            WorkloadScope scope, RecordingClient client, int node, long key)
             throws InterruptedException {
         return client.read(
-                new Question("read", ReplyEvents.tree(key, null), WorkloadScope.at(node, "strict")),
-                () -> place.pinned(node).get(place.key(key), ReadMode.strict()),
+                new Invocation(
+                        "read", ReplyEvents.tree(key, null), WorkloadScope.at(node, "strict")),
+                () -> scope.pinned(node).get(scope.key(key), ReadMode.strict()),
                 found ->
                         ReplyEvents.ok(
                                 ReplyEvents.tree(key, WorkloadScope.valueOf(found)),
@@ -130,17 +131,17 @@ final class RegisterWorkload implements Workload {
 
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
-        var place = new WorkloadScope(site, name());
-        finalReads(place, keys);
+        var scope = new WorkloadScope(site, name());
+        finalReads(scope, keys);
     }
 
     /// Reads the newest keys at every node.
-    static void finalReads(WorkloadScope place, RotatingKeys keys) throws InterruptedException {
-        var client = place.client();
+    static void finalReads(WorkloadScope scope, RotatingKeys keys) throws InterruptedException {
+        var client = scope.client();
         for (var key : keys.newest(2)) {
-            for (var node = 0; node < place.site().nodes(); node++) {
+            for (var node = 0; node < scope.site().nodes(); node++) {
                 var at = node;
-                RecordingClient.insist(() -> read(place, client, at, key));
+                RecordingClient.insist(() -> read(scope, client, at, key));
             }
         }
     }

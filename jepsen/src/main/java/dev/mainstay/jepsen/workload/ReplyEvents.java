@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 
-/// What the store's answer is in a history.
+/// How the store's response is recorded in the history.
 sealed interface ReplyEvents {
 
     /// Done, or seen.

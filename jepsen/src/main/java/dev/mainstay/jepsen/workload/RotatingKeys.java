@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.random.RandomGenerator;
 
-/// A few live keys, each given up for a fresh one after a number of calls, so that no key gathers
-/// many unknown calls. Keys are numbers from 0. Thread-safe.
+/// A few live keys, each replaced by a fresh one after a number of calls, so that no key collects
+/// many calls with unknown outcomes. Keys are numbers from 0. Thread-safe.
 final class RotatingKeys {
 
     private final AtomicLongArray calls;

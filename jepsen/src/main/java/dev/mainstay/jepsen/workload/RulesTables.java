@@ -157,7 +157,7 @@ final class RulesTables {
     }
 
     /// Names and numbers that are there twice, children without a parent, doctors on duty.
-    Object look(Connection connection) throws SQLException {
+    Object countViolations(Connection connection) throws SQLException {
         var select =
                 ("select (select count(*) - count(distinct name) from %1$s), (select count(*) -"
                                 + " count(distinct number) from %1$s), (select count(*) from %2$s c"

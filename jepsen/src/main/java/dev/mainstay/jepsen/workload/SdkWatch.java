@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// A watch of the SDK, which fails over from node to node by itself. For one thread.
 final class SdkWatch implements WatchSource {
 
-    private final WorkloadScope place;
+    private final WorkloadScope scope;
     private final Watch watch;
     private final long created;
     private long upTo;
 
-    SdkWatch(WorkloadScope place, long start) throws InterruptedException {
-        this.place = place;
+    SdkWatch(WorkloadScope scope, long start) throws InterruptedException {
+        this.scope = scope;
         var options = WatchOptions.DEFAULT.startingAt(start).returningPrevious();
-        watch = place.site().database().watch(KeyRange.prefix(place.root()), options);
+        watch = scope.site().database().watch(KeyRange.prefix(scope.root()), options);
         created = watch.token();
         upTo = created;
     }
@@ -66,7 +66,7 @@ final class SdkWatch implements WatchSource {
 
     private Object tree(WatchEvent event) {
         var key = event.entry().key().text();
-        var name = key.startsWith(place.root()) ? key.substring(place.root().length()) : key;
+        var name = key.startsWith(scope.root()) ? key.substring(scope.root().length()) : key;
         var previous = previous(event.previous());
         return switch (event.kind()) {
             case PUT ->

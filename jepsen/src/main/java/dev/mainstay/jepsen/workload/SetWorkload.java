@@ -9,7 +9,7 @@ import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.RevisionFloor;
 import dev.mainstay.jepsen.checker.SetChecker;
 import dev.mainstay.jepsen.history.CallMetadata;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,53 +44,54 @@ final class SetWorkload implements Workload {
 
     @Override
     public List<Worker> workers(WorkloadTarget site) {
-        var place = new WorkloadScope(site, name());
+        var scope = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         for (var i = 0; i < site.nodes(); i++) {
-            workers.add(adder(place, i));
-            workers.add(reader(place, site.nodes() + i));
+            workers.add(adder(scope, i));
+            workers.add(reader(scope, site.nodes() + i));
         }
         return workers;
     }
 
-    private Worker adder(WorkloadScope place, int who) {
-        var client = place.client();
-        return new SteppingWorker(ADDS_PER_SECOND / (who == 0 ? 1 : 2), () -> add(place, client));
+    private Worker adder(WorkloadScope scope, int who) {
+        var client = scope.client();
+        return new SteppingWorker(ADDS_PER_SECOND / (who == 0 ? 1 : 2), () -> add(scope, client));
     }
 
-    private void add(WorkloadScope place, RecordingClient client) throws InterruptedException {
+    private void add(WorkloadScope scope, RecordingClient client) throws InterruptedException {
         var element = elements.incrementAndGet();
         var tree = ReplyEvents.tree(setOf(element), element);
-        var key = key(place, setOf(element)) + element;
+        var key = key(scope, setOf(element)) + element;
         var _ =
                 client.write(
-                        new Question("add", tree, CallMetadata.NOTHING),
-                        () -> place.site().database().put(key, ""),
+                        new Invocation("add", tree, CallMetadata.NOTHING),
+                        () -> scope.site().database().put(key, ""),
                         put -> ReplyEvents.ok(tree, put.revision()));
     }
 
-    private Worker reader(WorkloadScope place, int who) {
-        var client = place.client();
-        var random = place.random(who);
-        return new SteppingWorker(READS_PER_SECOND, () -> read(place, client, random));
+    private Worker reader(WorkloadScope scope, int who) {
+        var client = scope.client();
+        var random = scope.random(who);
+        return new SteppingWorker(READS_PER_SECOND, () -> read(scope, client, random));
     }
 
     /// The live set, or the one before.
-    private void read(WorkloadScope place, RecordingClient client, RandomGenerator random)
+    private void read(WorkloadScope scope, RecordingClient client, RandomGenerator random)
             throws InterruptedException {
         var live = setOf(elements.get());
         var set = Math.max(0, live - (random.nextInt(4) == 0 ? 1 : 0));
-        var _ = read(place, client, random.nextInt(place.site().nodes()), set);
+        var _ = read(scope, client, random.nextInt(scope.site().nodes()), set);
     }
 
     private static Optional<RangeResult> read(
-            WorkloadScope place, RecordingClient client, int node, long set)
+            WorkloadScope scope, RecordingClient client, int node, long set)
             throws InterruptedException {
-        var range = KeyRange.prefix(key(place, set));
+        var range = KeyRange.prefix(key(scope, set));
         var options = RangeOptions.DEFAULT.keysOnly().mode(ReadMode.strict());
         return client.read(
-                new Question("read", ReplyEvents.tree(set, null), WorkloadScope.at(node, "strict")),
-                () -> place.pinned(node).getAll(range, options),
+                new Invocation(
+                        "read", ReplyEvents.tree(set, null), WorkloadScope.at(node, "strict")),
+                () -> scope.pinned(node).getAll(range, options),
                 found -> ReplyEvents.ok(ReplyEvents.tree(set, elements(found)), found.revision()));
     }
 
@@ -104,22 +105,22 @@ final class SetWorkload implements Workload {
         return element / ELEMENTS_PER_SET;
     }
 
-    private static String key(WorkloadScope place, long set) {
-        return place.key(set) + "/";
+    private static String key(WorkloadScope scope, long set) {
+        return scope.key(set) + "/";
     }
 
     /// Every set once, the last ones from every node.
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
-        var place = new WorkloadScope(site, name());
-        var client = place.client();
+        var scope = new WorkloadScope(site, name());
+        var client = scope.client();
         var last = setOf(elements.get());
         for (var set = 0L; set <= last; set++) {
             var nodes = set >= last - 1 ? site.nodes() : 1;
             for (var i = 0; i < nodes; i++) {
                 var node = (int) ((set + i) % site.nodes());
                 var which = set;
-                RecordingClient.insist(() -> read(place, client, node, which));
+                RecordingClient.insist(() -> read(scope, client, node, which));
             }
         }
     }

@@ -6,7 +6,7 @@ import dev.mainstay.jepsen.checker.IsolationLevel;
 import dev.mainstay.jepsen.checker.ListAppend;
 import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.workload.ListSteps.Step;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -112,46 +112,46 @@ final class SqlAppendWorkload implements Workload {
 
     @Override
     public List<Worker> workers(WorkloadTarget site) {
-        var place = new WorkloadScope(site, name());
+        var scope = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         for (var i = 0; i < site.nodes(); i++) {
             var link = SqlLink.ofWriter(site, i, isolation.number);
-            var body = new Body(table(site), link, place.random(i));
-            var client = place.client();
+            var body = new Body(table(site), link, scope.random(i));
+            var client = scope.client();
             workers.add(
                     new SteppingWorker(
                             TRANSACTIONS_PER_SECOND, () -> transact(client, body), link::close));
-            workers.add(new Onlooker(place, i));
+            workers.add(new LocalReader(scope, i));
         }
         return workers;
     }
 
     /// A new connection is a new client: only one connection promises that time goes forwards.
-    private final class Onlooker implements Worker {
+    private final class LocalReader implements Worker {
 
-        private final WorkloadScope place;
+        private final WorkloadScope scope;
         private final CallMetadata about;
         private final Body body;
         private RecordingClient client;
 
-        Onlooker(WorkloadScope place, int node) {
-            this.place = place;
+        LocalReader(WorkloadScope scope, int node) {
+            this.scope = scope;
             about = WorkloadScope.at(node, "local");
-            var link = SqlLink.looking(place.site(), node, isolation.number);
-            body = new Body(table(place.site()), link, place.random(node));
-            client = place.client();
+            var link = SqlLink.localReads(scope.site(), node, isolation.number);
+            body = new Body(table(scope.site()), link, scope.random(node));
+            client = scope.client();
         }
 
         @Override
         public void step() throws InterruptedException {
             if (!body.link().isOpen()) {
-                client = place.client();
+                client = scope.client();
             }
             var steps = lists.liveKeys().stream().map(key -> new Step(key, 0)).toList();
             var _ =
                     client.read(
-                            new Question("look", ListSteps.asked(steps), about),
-                            () -> body.look(steps),
+                            new Invocation("look", ListSteps.asked(steps), about),
+                            () -> body.readLocally(steps),
                             seen -> ReplyEvents.ok(seen, 0));
         }
 
@@ -172,7 +172,7 @@ final class SqlAppendWorkload implements Workload {
             var _ = read(client, body, steps);
             return;
         }
-        var question = new Question("txn", ListSteps.asked(steps), CallMetadata.NOTHING);
+        var question = new Invocation("txn", ListSteps.asked(steps), CallMetadata.NOTHING);
         if (client.write(question, () -> body.run(steps), done -> ReplyEvents.ok(done, 0))
                 .isEmpty()) {
             lists.unknown(steps);
@@ -183,7 +183,7 @@ final class SqlAppendWorkload implements Workload {
             throws InterruptedException {
         var about = CallMetadata.NOTHING.withMode("strict");
         return client.read(
-                new Question("txn", ListSteps.asked(steps), about),
+                new Invocation("txn", ListSteps.asked(steps), about),
                 () -> body.run(steps),
                 done -> ReplyEvents.ok(done, 0));
     }
@@ -197,7 +197,7 @@ final class SqlAppendWorkload implements Workload {
         }
 
         /// The same of reads that may be old.
-        Object look(List<Step> steps) {
+        Object readLocally(List<Step> steps) {
             return run(steps, true);
         }
 
@@ -266,11 +266,11 @@ final class SqlAppendWorkload implements Workload {
     /// Reads all keys that ever were.
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
-        var place = new WorkloadScope(site, name());
-        var client = place.client();
+        var scope = new WorkloadScope(site, name());
+        var client = scope.client();
         var keys = lists.allKeys();
         try (var link = link(site)) {
-            var body = new Body(table(site), link, place.random(-1));
+            var body = new Body(table(site), link, scope.random(-1));
             for (var from = 0; from < keys.size(); from += KEYS_PER_FINAL_READ) {
                 var to = Math.min(keys.size(), from + KEYS_PER_FINAL_READ);
                 var steps = keys.subList(from, to).stream().map(key -> new Step(key, 0)).toList();

@@ -5,7 +5,7 @@ import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.CounterChecker;
 import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -87,7 +87,7 @@ final class SqlCounterWorkload implements Workload {
         List<Worker> workers = new ArrayList<>();
         for (var i = 0; i < site.nodes(); i++) {
             var link = SqlLink.ofWriter(site, i, Connection.TRANSACTION_READ_COMMITTED);
-            var hand = new Hand(new WorkloadScope(site, name()), link);
+            var hand = new CounterClient(new WorkloadScope(site, name()), link);
             var random = new WorkloadScope(site, name()).random(i);
             workers.add(
                     new SteppingWorker(
@@ -97,7 +97,7 @@ final class SqlCounterWorkload implements Workload {
     }
 
     /// One client. For one thread.
-    private final class Hand {
+    private final class CounterClient {
 
         private final RecordingClient client;
         private final SqlLink link;
@@ -105,12 +105,12 @@ final class SqlCounterWorkload implements Workload {
         private final String additions;
         private final String root;
 
-        Hand(WorkloadScope place, SqlLink link) {
-            client = place.client();
+        CounterClient(WorkloadScope scope, SqlLink link) {
+            client = scope.client();
             this.link = link;
-            counters = counters(place.site());
-            additions = additions(place.site());
-            root = place.root();
+            counters = counters(scope.site());
+            additions = additions(scope.site());
+            root = scope.root();
         }
 
         void step(int choice) throws InterruptedException {
@@ -139,7 +139,7 @@ final class SqlCounterWorkload implements Workload {
             var tree = ReplyEvents.tree(addition.counter(), id);
             var done =
                     client.write(
-                            new Question("add", tree, CallMetadata.NOTHING),
+                            new Invocation("add", tree, CallMetadata.NOTHING),
                             () -> insist(addition),
                             _ -> ReplyEvents.ok(tree, 0));
             (done.isPresent() ? acknowledged : unknown).addLast(addition);
@@ -186,7 +186,7 @@ final class SqlCounterWorkload implements Workload {
                 var tree = ReplyEvents.tree(addition.counter(), addition.id(), 0L);
                 var _ =
                         client.read(
-                                new Question("repeat", tree, CallMetadata.NOTHING),
+                                new Invocation("repeat", tree, CallMetadata.NOTHING),
                                 () -> link.run(c -> carryOut(c, addition)),
                                 _ -> ReplyEvents.ok(tree, 0));
             }
@@ -197,7 +197,7 @@ final class SqlCounterWorkload implements Workload {
             var select = "select (ha.outcome('%s') = 'committed')::int".formatted(key(addition));
             var told =
                     client.read(
-                            new Question(
+                            new Invocation(
                                     "outcome",
                                     ReplyEvents.tree(addition.counter(), addition.id(), null, null),
                                     CallMetadata.NOTHING.withMode("outcome")),
@@ -233,7 +233,7 @@ final class SqlCounterWorkload implements Workload {
                 Function<List<List<@Nullable Long>>, @Nullable Object> value)
                 throws InterruptedException {
             return client.read(
-                    new Question(
+                    new Invocation(
                             function,
                             ReplyEvents.tree(counter, null),
                             CallMetadata.NOTHING.withMode("strict")),
@@ -264,7 +264,7 @@ final class SqlCounterWorkload implements Workload {
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
         var link = SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED);
-        var hand = new Hand(new WorkloadScope(site, name()), link);
+        var hand = new CounterClient(new WorkloadScope(site, name()), link);
         try {
             hand.finish();
         } finally {

@@ -1,6 +1,6 @@
 package dev.mainstay.jepsen.workload;
 
-/// A call over SQL did not end well. Unchecked, so that a [RecordingClient.Call] may throw it.
+/// A failed SQL call. It is unchecked, so that a [RecordingClient.Call] may throw it.
 final class SqlFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1;

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// One client's connection by PostgreSQL's driver: opened when it is needed, given up when it broke
-/// or when its node no longer leads. For one thread.
+/// One client's JDBC connection. It is opened on demand, and dropped when it breaks or its node
+/// loses the leadership. Used by one thread.
 final class SqlLink implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(40);
@@ -69,7 +69,7 @@ final class SqlLink implements AutoCloseable {
     }
 
     /// To this node, for transactions that only read what it has.
-    static SqlLink looking(WorkloadTarget site, int node, int isolation) {
+    static SqlLink localReads(WorkloadTarget site, int node, int isolation) {
         return to(site, node, isolation, "ha.read_mode=local", "default_transaction_read_only=on");
     }
 

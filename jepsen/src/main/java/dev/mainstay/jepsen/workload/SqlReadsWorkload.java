@@ -6,7 +6,7 @@ import dev.mainstay.jepsen.checker.CountedReadModes;
 import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.OpFailure;
 import dev.mainstay.jepsen.workload.ReadsTables.Seen;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -63,29 +63,29 @@ final class SqlReadsWorkload implements Workload {
     /// Per node one that reads; two that write; one that goes from node to node with its position.
     @Override
     public List<Worker> workers(WorkloadTarget site) {
-        var place = new WorkloadScope(site, name());
+        var scope = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         for (var node = 0; node < site.nodes(); node++) {
             var at = node;
-            var reader = new Hand(place, node, "reader" + node);
+            var reader = new ReadsClient(scope, node, "reader" + node);
             var link = SqlLink.toNode(site, node);
             workers.add(
                     new SteppingWorker(
                             READS_PER_SECOND, () -> reader.readAt(at, link), link::close));
         }
         for (var i = 0; i < WRITERS; i++) {
-            var writer = new Hand(place, site.nodes() + i, "writer" + i);
+            var writer = new ReadsClient(scope, site.nodes() + i, "writer" + i);
             var link = SqlLink.ofWriter(site, i, Connection.TRANSACTION_READ_COMMITTED);
             workers.add(
                     new SteppingWorker(WRITES_PER_SECOND, () -> writer.write(link), link::close));
         }
-        workers.add(wanderer(place));
+        workers.add(wanderer(scope));
         return workers;
     }
 
-    private Worker wanderer(WorkloadScope place) {
-        var site = place.site();
-        var hand = new Hand(place, site.nodes() + WRITERS, "wandering");
+    private Worker wanderer(WorkloadScope scope) {
+        var site = scope.site();
+        var hand = new ReadsClient(scope, site.nodes() + WRITERS, "wandering");
         var links =
                 IntStream.range(0, site.nodes())
                         .mapToObj(node ->
@@ -99,7 +99,7 @@ final class SqlReadsWorkload implements Workload {
     private record Answer(Seen seen, long staleness) {}
 
     /// One client with its name. For one thread.
-    private final class Hand {
+    private final class ReadsClient {
 
         private final ReadsTables tables;
         private final RecordingClient client;
@@ -109,10 +109,10 @@ final class SqlReadsWorkload implements Workload {
         private long lsn;
         private long count;
 
-        Hand(WorkloadScope place, int who, String name) {
-            this.tables = new ReadsTables(place.site());
-            this.client = place.client();
-            this.random = place.random(who);
+        ReadsClient(WorkloadScope scope, int who, String name) {
+            this.tables = new ReadsTables(scope.site());
+            this.client = scope.client();
+            this.random = scope.random(who);
             this.name = name;
         }
 
@@ -199,7 +199,7 @@ final class SqlReadsWorkload implements Workload {
                 throws InterruptedException {
             var found =
                     client.read(
-                                    new Question(
+                                    new Invocation(
                                             "read",
                                             ReplyEvents.tree(name, count, null, null, null),
                                             about),
@@ -232,7 +232,7 @@ final class SqlReadsWorkload implements Workload {
             var value = values.incrementAndGet();
             var _ =
                     client.write(
-                            new Question(
+                            new Invocation(
                                     "write",
                                     ReplyEvents.tree(name, "put", "k" + key, value, null),
                                     CallMetadata.NOTHING),
@@ -257,7 +257,7 @@ final class SqlReadsWorkload implements Workload {
 
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
-        var hand = new Hand(new WorkloadScope(site, name()), -1, "last");
+        var hand = new ReadsClient(new WorkloadScope(site, name()), -1, "last");
         for (var node = 0; node < site.nodes(); node++) {
             var at = node;
             try (var link = SqlLink.toNode(site, node)) {

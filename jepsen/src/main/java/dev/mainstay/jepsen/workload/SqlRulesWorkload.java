@@ -5,7 +5,7 @@ import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.RulesChecker;
 import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.OpFailure;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
-/// What the database itself shall see to over SQL: keys are unique, references lead somewhere,
-/// sequences never give a number twice, and SERIALIZABLE transactions that each keep a rule keep it
-/// together. Calls and values: [RulesChecker].
+/// Tests the constraints that the database enforces over SQL: unique keys, foreign keys, sequences
+/// that never repeat a number, and an invariant under SERIALIZABLE transactions. [RulesChecker]
+/// describes the calls and values.
 final class SqlRulesWorkload implements Workload {
 
     private static final double CHANGES_PER_SECOND = 4;
@@ -59,21 +59,21 @@ final class SqlRulesWorkload implements Workload {
 
     @Override
     public List<Worker> workers(WorkloadTarget site) {
-        var place = new WorkloadScope(site, name());
+        var scope = new WorkloadScope(site, name());
         var tables = new RulesTables(site);
         List<Worker> workers = new ArrayList<>();
         for (var node = 0; node < site.nodes(); node++) {
-            workers.add(clerk(place, tables, node));
-            workers.add(doctor(place, tables, node));
-            workers.add(inspector(place, tables, node));
+            workers.add(clerk(scope, tables, node));
+            workers.add(doctor(scope, tables, node));
+            workers.add(inspector(scope, tables, node));
         }
         return workers;
     }
 
-    private Worker clerk(WorkloadScope place, RulesTables tables, int who) {
-        var client = place.client();
-        var random = place.random(who);
-        var link = SqlLink.ofWriter(place.site(), who, Connection.TRANSACTION_READ_COMMITTED);
+    private Worker clerk(WorkloadScope scope, RulesTables tables, int who) {
+        var client = scope.client();
+        var random = scope.random(who);
+        var link = SqlLink.ofWriter(scope.site(), who, Connection.TRANSACTION_READ_COMMITTED);
         return new SteppingWorker(
                 CHANGES_PER_SECOND,
                 () -> {
@@ -92,7 +92,7 @@ final class SqlRulesWorkload implements Workload {
         var name = owner / RIVALS;
         var _ =
                 client.write(
-                        new Question(
+                        new Invocation(
                                 "take", ReplyEvents.tree(name, owner, null), CallMetadata.NOTHING),
                         () -> link.run(c -> tables.take(c, name, owner)),
                         number ->
@@ -109,7 +109,7 @@ final class SqlRulesWorkload implements Workload {
         var step = RulesTables.FAMILY.get(random.nextInt(RulesTables.FAMILY.size()));
         var _ =
                 client.write(
-                        new Question(
+                        new Invocation(
                                 "family",
                                 ReplyEvents.tree(step.name(), (long) parent),
                                 CallMetadata.NOTHING),
@@ -126,17 +126,17 @@ final class SqlRulesWorkload implements Workload {
     }
 
     /// Goes off duty if somebody else is on it, and comes back.
-    private static Worker doctor(WorkloadScope place, RulesTables tables, int who) {
-        var client = place.client();
-        var random = place.random(who + 100);
-        var link = SqlLink.ofWriter(place.site(), who + 2, Connection.TRANSACTION_SERIALIZABLE);
+    private static Worker doctor(WorkloadScope scope, RulesTables tables, int who) {
+        var client = scope.client();
+        var random = scope.random(who + 100);
+        var link = SqlLink.ofWriter(scope.site(), who + 2, Connection.TRANSACTION_SERIALIZABLE);
         return new SteppingWorker(
                 CHANGES_PER_SECOND,
                 () -> {
                     var doctor = random.nextInt(RulesTables.DOCTORS);
                     var leaves = random.nextBoolean();
                     var question =
-                            new Question(
+                            new Invocation(
                                     leaves ? "leave" : "return",
                                     ReplyEvents.tree((long) doctor),
                                     CallMetadata.NOTHING);
@@ -149,32 +149,32 @@ final class SqlRulesWorkload implements Workload {
                 link::close);
     }
 
-    private static Worker inspector(WorkloadScope place, RulesTables tables, int node) {
-        var client = place.client();
-        var link = SqlLink.toNode(place.site(), node);
+    private static Worker inspector(WorkloadScope scope, RulesTables tables, int node) {
+        var client = scope.client();
+        var link = SqlLink.toNode(scope.site(), node);
         return new SteppingWorker(
                 LOOKS_PER_SECOND,
                 () -> {
-                    var _ = look(tables, client, link, node);
+                    var _ = readViolations(tables, client, link, node);
                 },
                 link::close);
     }
 
-    private static Optional<Object> look(
+    private static Optional<Object> readViolations(
             RulesTables tables, RecordingClient client, SqlLink link, int node)
             throws InterruptedException {
         return client.read(
-                new Question("look", null, WorkloadScope.at(node, "local")),
-                () -> link.run(tables::look),
+                new Invocation("look", null, WorkloadScope.at(node, "local")),
+                () -> link.run(tables::countViolations),
                 seen -> ReplyEvents.ok(seen, 0));
     }
 
     /// Every node shows its rules once more, and then all names that it has.
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
-        var place = new WorkloadScope(site, name());
+        var scope = new WorkloadScope(site, name());
         var tables = new RulesTables(site);
-        var client = place.client();
+        var client = scope.client();
         long last;
         try (var leader = SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED)) {
             last = SqlLink.insist(() -> Optional.of(leader.run(tables::count)));
@@ -185,11 +185,12 @@ final class SqlRulesWorkload implements Workload {
                 var _ =
                         SqlLink.insist(() ->
                                 Optional.of(link.run(tables::countHere)).filter(n -> n >= last));
-                var _ = SqlLink.insist(() -> look(tables, client, link, at));
+                var _ = SqlLink.insist(() -> readViolations(tables, client, link, at));
                 var _ =
                         SqlLink.insist(() ->
                                 client.read(
-                                        new Question("names", null, WorkloadScope.at(at, "local")),
+                                        new Invocation(
+                                                "names", null, WorkloadScope.at(at, "local")),
                                         () -> link.run(tables::names),
                                         rows -> ReplyEvents.ok(rows, 0)));
             }

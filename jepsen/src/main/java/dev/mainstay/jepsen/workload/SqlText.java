@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Statements whose parameters and results are numbers, as texts.
+/// Runs SQL statements whose parameters and results are numbers.
 final class SqlText {
 
     private SqlText() {}

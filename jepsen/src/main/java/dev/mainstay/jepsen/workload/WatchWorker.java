@@ -2,7 +2,7 @@ package dev.mainstay.jepsen.workload;
 
 import dev.mainstay.client.CompactedException;
 import dev.mainstay.jepsen.history.CallMetadata;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ final class WatchWorker {
     private static final Duration CATCHING_UP = Duration.ofSeconds(15);
     private static final Duration LOOK = Duration.ofMillis(100);
 
-    private final WorkloadScope place;
+    private final WorkloadScope scope;
     private final RecordingClient client;
     private final RandomGenerator random;
     private final String name;
@@ -42,10 +42,10 @@ final class WatchWorker {
 
     /// @param node the one it is bound to, or [#ANY_NODE]
     /// @param first the revision where it begins, 0 = now
-    WatchWorker(WorkloadScope place, int who, String name, int node, long first) {
-        this.place = place;
-        this.client = place.client();
-        this.random = place.random(who);
+    WatchWorker(WorkloadScope scope, int who, String name, int node, long first) {
+        this.scope = scope;
+        this.client = scope.client();
+        this.random = scope.random(who);
         this.name = name;
         this.node = node;
         this.first = first;
@@ -59,10 +59,10 @@ final class WatchWorker {
             source = open(start());
             pauses = source == null ? PAUSES_AFTER_FAILURE : 0;
         } else if (random.nextInt(STEPS_PER_STREAM) == 0) {
-            lookToTheEnd(current);
+            recordUntilProgress(current);
             close();
         } else {
-            var _ = look(current, Duration.ZERO);
+            var _ = recordSignals(current, Duration.ZERO);
         }
     }
 
@@ -95,7 +95,7 @@ final class WatchWorker {
     private @Nullable WatchSource open(long start) throws InterruptedException {
         var opened =
                 client.read(
-                        new Question("open", ReplyEvents.tree(name, start, null), about()),
+                        new Invocation("open", ReplyEvents.tree(name, start, null), about()),
                         () -> newSource(start),
                         fresh -> ReplyEvents.ok(ReplyEvents.tree(name, start, fresh.created()), 0));
         if (opened.isPresent() && start == 0) {
@@ -107,8 +107,8 @@ final class WatchWorker {
     private WatchSource newSource(long start) throws InterruptedException {
         try {
             return node == ANY_NODE
-                    ? new SdkWatch(place, start)
-                    : new RawWatch(place, node, start, first == 0);
+                    ? new SdkWatch(scope, start)
+                    : new RawWatch(scope, node, start, first == 0);
         } catch (CompactedException e) {
             next = e.compactRevision();
             throw e;
@@ -117,7 +117,8 @@ final class WatchWorker {
 
     /// Takes down what has come; whether the node said how far it is. Closes a stream that has
     /// ended.
-    private boolean look(WatchSource current, Duration atMost) throws InterruptedException {
+    private boolean recordSignals(WatchSource current, Duration atMost)
+            throws InterruptedException {
         List<Object> answers = new ArrayList<>();
         var last = 0L;
         var hasProgress = false;
@@ -130,14 +131,15 @@ final class WatchWorker {
                 case WatchSource.Progress(var revision) -> {
                     saw(answers, last);
                     client.saw(
-                            new Question("progress", ReplyEvents.tree(name, revision), about()), 0);
+                            new Invocation("progress", ReplyEvents.tree(name, revision), about()),
+                            0);
                     next = Math.max(next, revision + 1);
                     hasProgress = true;
                 }
                 case WatchSource.Compacted(var revision) -> {
                     saw(answers, last);
                     client.saw(
-                            new Question("compacted", ReplyEvents.tree(name, revision), about()),
+                            new Invocation("compacted", ReplyEvents.tree(name, revision), about()),
                             0);
                     next = revision;
                     close();
@@ -155,17 +157,19 @@ final class WatchWorker {
     private void saw(List<Object> answers, long last) {
         if (!answers.isEmpty()) {
             var tree = ReplyEvents.tree(name, List.copyOf(answers));
-            client.saw(new Question("events", tree, about()), last);
+            client.saw(new Invocation("events", tree, about()), last);
             next = Math.max(next, last + 1);
             answers.clear();
         }
     }
 
     /// Asks how far the node is, so that what was not shown by now is missing for sure.
-    private void lookToTheEnd(WatchSource current) throws InterruptedException {
+    private void recordUntilProgress(WatchSource current) throws InterruptedException {
         var deadline = System.nanoTime() + LAST_LOOK.toNanos();
         current.requestProgress();
-        while (source != null && System.nanoTime() - deadline < 0 && !look(current, LOOK)) {
+        while (source != null
+                && System.nanoTime() - deadline < 0
+                && !recordSignals(current, LOOK)) {
             // Changes came first.
         }
     }
@@ -184,7 +188,7 @@ final class WatchWorker {
                 }
             } else {
                 current.requestProgress();
-                var _ = look(current, LOOK);
+                var _ = recordSignals(current, LOOK);
             }
         }
         close();

@@ -13,7 +13,7 @@ import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.RevisionFloor;
 import dev.mainstay.jepsen.checker.WatchChecker;
 import dev.mainstay.jepsen.history.CallMetadata;
-import dev.mainstay.jepsen.workload.RecordingClient.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -85,27 +85,27 @@ final class WatchWorkload implements Workload {
 
     @Override
     public List<Worker> workers(WorkloadTarget site) {
-        var place = new WorkloadScope(site, name());
+        var scope = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         var who = 0;
         for (var i = 0; i < WRITERS; i++) {
-            var client = place.client();
-            var random = place.random(who++);
-            workers.add(new SteppingWorker(WRITES_PER_SECOND, () -> write(place, client, random)));
+            var client = scope.client();
+            var random = scope.random(who++);
+            workers.add(new SteppingWorker(WRITES_PER_SECOND, () -> write(scope, client, random)));
         }
         for (var node = 0; node < site.nodes(); node++) {
-            add(new WatchWorker(place, who++, "n" + node + "-now", node, 0), workers);
-            add(new WatchWorker(place, who++, "n" + node + "-old", node, oldest), workers);
+            add(new WatchWorker(scope, who++, "n" + node + "-now", node, 0), workers);
+            add(new WatchWorker(scope, who++, "n" + node + "-old", node, oldest), workers);
         }
         for (var i = 0; i < ROAMING; i++) {
-            add(new WatchWorker(place, who++, "roaming-" + i, WatchWorker.ANY_NODE, 0), workers);
+            add(new WatchWorker(scope, who++, "roaming-" + i, WatchWorker.ANY_NODE, 0), workers);
         }
         if (compacts) {
-            var client = place.client();
-            var random = place.random(who);
+            var client = scope.client();
+            var random = scope.random(who);
             workers.add(
                     new SteppingWorker(
-                            COMPACTIONS_PER_SECOND, () -> compact(place, client, random)));
+                            COMPACTIONS_PER_SECOND, () -> compact(scope, client, random)));
         }
         return workers;
     }
@@ -118,26 +118,26 @@ final class WatchWorkload implements Workload {
     /// One change of one key; value 0 = a delete.
     private record Change(long key, long value) {
 
-        Operation operation(WorkloadScope place) {
+        Operation operation(WorkloadScope scope) {
             return value == 0
-                    ? Operation.delete(name(place))
-                    : Operation.put(name(place), Long.toString(value));
+                    ? Operation.delete(name(scope))
+                    : Operation.put(name(scope), Long.toString(value));
         }
 
-        private String name(WorkloadScope place) {
-            return place.key("k" + key);
+        private String name(WorkloadScope scope) {
+            return scope.key("k" + key);
         }
 
         /// @param deleted null = not known
-        Object tree(WorkloadScope place, @org.jspecify.annotations.Nullable Object deleted) {
-            var name = name(place).substring(place.root().length());
+        Object tree(WorkloadScope scope, @org.jspecify.annotations.Nullable Object deleted) {
+            var name = name(scope).substring(scope.root().length());
             return value == 0
                     ? ReplyEvents.tree("delete", name, deleted)
                     : ReplyEvents.tree("put", name, value);
         }
     }
 
-    private void write(WorkloadScope place, RecordingClient client, RandomGenerator random)
+    private void write(WorkloadScope scope, RecordingClient client, RandomGenerator random)
             throws InterruptedException {
         var several = random.nextInt(4) == 0 ? random.nextInt(2, KEYS_AT_ONCE_MAX + 1) : 1;
         var chosen = new TreeSet<Long>();
@@ -149,29 +149,29 @@ final class WatchWorkload implements Workload {
             var isDelete = random.nextInt(100) < DELETES_PERCENT;
             changes.add(new Change(key, isDelete ? 0 : values.incrementAndGet()));
         }
-        if (!write("write", place, client, changes)) {
+        if (!write("write", scope, client, changes)) {
             chosen.forEach(keys::unknown);
         }
     }
 
     private boolean write(
-            String function, WorkloadScope place, RecordingClient client, List<Change> changes)
+            String function, WorkloadScope scope, RecordingClient client, List<Change> changes)
             throws InterruptedException {
         List<Object> tree = new ArrayList<>();
-        changes.forEach(change -> tree.add(change.tree(place, null)));
+        changes.forEach(change -> tree.add(change.tree(scope, null)));
         var operations =
-                changes.stream().map(change -> change.operation(place)).toArray(Operation[]::new);
+                changes.stream().map(change -> change.operation(scope)).toArray(Operation[]::new);
         var done =
                 client.write(
-                        new Question(function, List.copyOf(tree), CallMetadata.NOTHING),
-                        () -> place.site().database().transaction(Transaction.of(operations)),
-                        result -> ReplyEvents.ok(tree(place, changes, result), result.revision()));
+                        new Invocation(function, List.copyOf(tree), CallMetadata.NOTHING),
+                        () -> scope.site().database().transaction(Transaction.of(operations)),
+                        result -> ReplyEvents.ok(tree(scope, changes, result), result.revision()));
         done.ifPresent(result -> newest.accumulateAndGet(result.revision(), Math::max));
         return done.isPresent();
     }
 
     private static Object tree(
-            WorkloadScope place, List<Change> changes, TransactionResult result) {
+            WorkloadScope scope, List<Change> changes, TransactionResult result) {
         List<Object> tree = new ArrayList<>();
         for (var i = 0; i < changes.size(); i++) {
             var isDelete =
@@ -179,12 +179,12 @@ final class WatchWorkload implements Workload {
                             && result.results().get(i) instanceof OperationResult.Delete;
             var deleted =
                     isDelete ? ((OperationResult.Delete) result.results().get(i)).deleted() : null;
-            tree.add(changes.get(i).tree(place, deleted));
+            tree.add(changes.get(i).tree(scope, deleted));
         }
         return List.copyOf(tree);
     }
 
-    private void compact(WorkloadScope place, RecordingClient client, RandomGenerator random)
+    private void compact(WorkloadScope scope, RecordingClient client, RandomGenerator random)
             throws InterruptedException {
         var revision = newest.get() - (random.nextInt(100) < NEAR_PERCENT ? NEAR : FAR);
         if (revision <= 0) {
@@ -193,9 +193,9 @@ final class WatchWorkload implements Workload {
         var tree = ReplyEvents.tree(revision);
         var _ =
                 client.write(
-                        new Question("compact", tree, CallMetadata.NOTHING.withMode("compact")),
+                        new Invocation("compact", tree, CallMetadata.NOTHING.withMode("compact")),
                         () -> {
-                            place.site().database().admin().compact(revision);
+                            scope.site().database().admin().compact(revision);
                             return tree;
                         },
                         _ -> ReplyEvents.ok(tree, 0));
@@ -204,12 +204,12 @@ final class WatchWorkload implements Workload {
     /// A last write, which all watchers must come to see; then the content at every node.
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
-        var place = new WorkloadScope(site, name());
-        var client = place.client();
+        var scope = new WorkloadScope(site, name());
+        var client = scope.client();
         var isMarked = false;
         for (var i = 0; i < TRIES && !isMarked; i++) {
-            var last = new Change(keys.next(place.random(i)), values.incrementAndGet());
-            isMarked = write("marker", place, client, List.of(last));
+            var last = new Change(keys.next(scope.random(i)), values.incrementAndGet());
+            isMarked = write("marker", scope, client, List.of(last));
         }
         if (!isMarked) {
             throw new IllegalStateException("no write was acknowledged at the end");
@@ -219,30 +219,30 @@ final class WatchWorkload implements Workload {
         }
         for (var node = 0; node < site.nodes(); node++) {
             var at = node;
-            RecordingClient.insist(() -> content(place, client, at));
+            RecordingClient.insist(() -> content(scope, client, at));
         }
     }
 
     private static Optional<RangeResult> content(
-            WorkloadScope place, RecordingClient client, int node) throws InterruptedException {
+            WorkloadScope scope, RecordingClient client, int node) throws InterruptedException {
         var options = RangeOptions.DEFAULT.mode(ReadMode.strict());
         return client.read(
-                new Question(
+                new Invocation(
                         "content",
                         ReplyEvents.tree((Object) null),
                         WorkloadScope.at(node, "strict")),
-                () -> place.pinned(node).getAll(KeyRange.prefix(place.root()), options),
+                () -> scope.pinned(node).getAll(KeyRange.prefix(scope.root()), options),
                 found ->
                         ReplyEvents.ok(
-                                ReplyEvents.tree((Object) rows(place, found)), found.revision()));
+                                ReplyEvents.tree((Object) rows(scope, found)), found.revision()));
     }
 
-    private static List<Object> rows(WorkloadScope place, RangeResult found) {
+    private static List<Object> rows(WorkloadScope scope, RangeResult found) {
         List<Object> rows = new ArrayList<>();
         for (var entry : found.entries()) {
             rows.add(
                     ReplyEvents.tree(
-                            entry.key().text().substring(place.root().length()),
+                            entry.key().text().substring(scope.root().length()),
                             WorkloadScope.valueOf(entry),
                             entry.createRevision(),
                             entry.modRevision(),

@@ -3,11 +3,11 @@ package dev.mainstay.jepsen.workload;
 import dev.mainstay.jepsen.checker.Checker;
 import java.util.List;
 
-/// One kind of use with its judges.
+/// A pattern of client operations, together with its checkers.
 ///
-/// The runner calls [#begin] once, then runs the steps of [#workers] side by side, each worker on a
-/// thread of its own, through all faults; after the last fault is healed and the workers stopped,
-/// it calls [#finish] once, and hands the recorded history of this workload to the [#checkers].
+/// The runner calls [#begin] once, then runs each of the [#workers] on its own thread through all
+/// faults. After the last fault is healed and the workers have stopped, it calls [#finish] once,
+/// and passes this workload's history to the [#checkers].
 public interface Workload {
 
     /// As in `--workload`.
@@ -16,7 +16,7 @@ public interface Workload {
     /// One line for `--list`: what it does and what it checks.
     String about();
 
-    /// The same for a cluster that others use too: nothing that they could notice.
+    /// Returns a variant for a shared cluster, which does nothing that other users could notice.
     default Workload harmless() {
         return this;
     }

@@ -7,7 +7,8 @@ import dev.mainstay.jepsen.history.CallMetadata;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/// A workload's place in a [WorkloadTarget]: its keys, its clients, its choices. Immutable.
+/// One workload's part of a [WorkloadTarget]: its key prefix, its clients and its random choices.
+/// Immutable.
 record WorkloadScope(WorkloadTarget site, String workload) {
 
     /// @param name within the workload

@@ -1,6 +1,13 @@
-/// What clients do while the cluster is attacked, and which checkers judge it.
+/// The workloads: what clients do while faults are injected, and which checkers verify it. Start at
+/// [Workload].
 ///
-/// Through the SDK and public protocols only. A workload knows nothing of faults.
+/// Workloads use only the SDK and public protocols, and know nothing of faults.
+///
+/// - Workloads: the classes named `…Workload`, listed in [Workloads]. Those named `…Tables` hold
+///   their SQL.
+/// - Running: [WorkloadTarget], [WorkloadScope], [Worker], [RotatingKeys].
+/// - Recording: [RecordingClient], [ReplyEvents], [FailedCalls].
+/// - Connections without the SDK: [RawNode], [RawWatch], [SqlLink].
 @NullMarked
 package dev.mainstay.jepsen.workload;
 

@@ -25,7 +25,7 @@ class LeaseCheckerTest {
         return new Script().call("grant", tree(1L, 2L)).call("attach", tree(1L));
     }
 
-    private static Script look(Script script, long millis, long found) {
+    private static Script readKey(Script script, long millis, long found) {
         return script.at(millis).call("look", tree(1L, found), STRICT);
     }
 
@@ -43,9 +43,9 @@ class LeaseCheckerTest {
 
     @Test
     void aKey_isThereUntilItsTimeHasPassed() {
-        assertThat(names(look(granted(), 1_900, 0))).containsExactly("expired-early");
-        assertThat(names(look(granted(), 2_100, 0))).isEmpty();
-        assertThat(names(look(granted(), 1_900, 1))).isEmpty();
+        assertThat(names(readKey(granted(), 1_900, 0))).containsExactly("expired-early");
+        assertThat(names(readKey(granted(), 2_100, 0))).isEmpty();
+        assertThat(names(readKey(granted(), 1_900, 1))).isEmpty();
     }
 
     @Test
@@ -53,9 +53,9 @@ class LeaseCheckerTest {
         var slow = granted().at(1_000).invoke(1, "keepalive", tree(1L, null));
         slow.at(1_800).ok(1, tree(1L, 2L), 0);
 
-        assertThat(names(look(keptAlive(granted(), 1_500), 3_400, 0)))
+        assertThat(names(readKey(keptAlive(granted(), 1_500), 3_400, 0)))
                 .containsExactly("expired-early");
-        assertThat(names(look(slow, 2_900, 0))).containsExactly("expired-early");
+        assertThat(names(readKey(slow, 2_900, 0))).containsExactly("expired-early");
     }
 
     @Test
@@ -63,8 +63,8 @@ class LeaseCheckerTest {
         var unknown = granted().at(1_500).invoke(1, "keepalive", tree(1L, null)).info(1);
         leader(unknown, 1, 1_600, 4_000);
 
-        assertThat(names(look(unknown, 4_100, 1))).isEmpty();
-        assertThat(names(look(unknown, 4_200, 0))).isEmpty();
+        assertThat(names(readKey(unknown, 4_100, 1))).isEmpty();
+        assertThat(names(readKey(unknown, 4_200, 0))).isEmpty();
     }
 
     @Test
@@ -79,17 +79,17 @@ class LeaseCheckerTest {
         var revoked = granted().call("revoke", tree(1L));
         var failed = granted().invoke(1, "revoke", tree(1L)).info(1);
 
-        assertThat(names(look(revoked, 500, 0))).isEmpty();
-        assertThat(names(look(failed, 500, 0))).isEmpty();
-        assertThat(names(look(failed, 600, 1))).isEmpty();
-        assertThat(names(look(revoked, 600, 1))).containsExactly("outlived");
+        assertThat(names(readKey(revoked, 500, 0))).isEmpty();
+        assertThat(names(readKey(failed, 500, 0))).isEmpty();
+        assertThat(names(readKey(failed, 600, 1))).isEmpty();
+        assertThat(names(readKey(revoked, 600, 1))).containsExactly("outlived");
     }
 
     @Test
     void aRevokeThatFailed_excusesNothing() {
         var refused = granted().invoke(1, "revoke", tree(1L)).fail(1, OpFailure.Kind.REFUSED);
 
-        assertThat(names(look(refused, 500, 0))).containsExactly("expired-early");
+        assertThat(names(readKey(refused, 500, 0))).containsExactly("expired-early");
     }
 
     @Test
@@ -102,15 +102,15 @@ class LeaseCheckerTest {
     @Test
     void aGrantOfUnknownOutcome_tellsTheTimeToLive() {
         var unknown = new Script().invoke(1, "grant", tree(1L, 2L)).info(1);
-        var alive = look(leader(unknown, 1, 10, 2_000), 2_500, 1);
+        var alive = readKey(leader(unknown, 1, 10, 2_000), 2_500, 1);
 
         assertThat(names(leader(alive, 1, 2_600, 3_000))).isEmpty();
     }
 
     @Test
     void aKey_isGoneSomeTimeAfter_underOneLeader() {
-        var inBounds = look(leader(granted(), 1, 10, 2_500), 2_900, 1);
-        var late = look(leader(granted(), 1, 10, 3_500), 3_600, 1);
+        var inBounds = readKey(leader(granted(), 1, 10, 2_500), 2_900, 1);
+        var late = readKey(leader(granted(), 1, 10, 3_500), 3_600, 1);
 
         assertThat(names(leader(inBounds, 1, 3_000, 3_500))).isEmpty();
         assertThat(names(leader(late, 1, 3_700, 4_000))).containsExactly("outlived");
@@ -121,14 +121,14 @@ class LeaseCheckerTest {
         var changed = leader(leader(granted(), 1, 10, 1_500), 2, 2_000, 3_500);
         var late = leader(leader(granted(), 1, 10, 1_500), 2, 2_000, 5_000);
 
-        assertThat(names(leader(look(changed, 3_600, 1), 2, 3_700, 4_000))).isEmpty();
-        assertThat(names(leader(look(late, 5_200, 1), 2, 5_300, 5_500)))
+        assertThat(names(leader(readKey(changed, 3_600, 1), 2, 3_700, 4_000))).isEmpty();
+        assertThat(names(leader(readKey(late, 5_200, 1), 2, 5_300, 5_500)))
                 .containsExactly("outlived");
     }
 
     @Test
     void withoutALeaderInSight_nothingIsLate() {
-        assertThat(names(look(granted(), 60_000, 1))).isEmpty();
-        assertThat(names(look(leader(granted(), 1, 10, 2_000), 8_000, 1))).isEmpty();
+        assertThat(names(readKey(granted(), 60_000, 1))).isEmpty();
+        assertThat(names(readKey(leader(granted(), 1, 10, 2_000), 8_000, 1))).isEmpty();
     }
 }

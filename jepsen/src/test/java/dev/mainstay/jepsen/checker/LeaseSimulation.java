@@ -85,7 +85,7 @@ final class LeaseSimulation {
         return switch (random(16)) {
             case 0 -> revoke(lease);
             case 1, 2, 3, 4 -> keepAlive(lease);
-            default -> look(lease);
+            default -> readKey(lease);
         };
     }
 
@@ -141,7 +141,7 @@ final class LeaseSimulation {
 
     private Call revoke(Lease lease) {
         if (lease.isRevokeAsked) {
-            return look(lease);
+            return readKey(lease);
         }
         lease.isRevokeAsked = true;
         return writeIfAlive("revoke", lease, () -> lease.endsAt = now());
@@ -150,7 +150,7 @@ final class LeaseSimulation {
     /// A lease that had its renewals is asked for again once it is over.
     private Call keepAlive(Lease lease) {
         if (lease.isAlive() && --lease.renewalsLeft < 0) {
-            return look(lease);
+            return readKey(lease);
         }
         return write(
                 "keepalive",
@@ -164,7 +164,7 @@ final class LeaseSimulation {
                 });
     }
 
-    private Call look(Lease lease) {
+    private Call readKey(Lease lease) {
         return new Call(
                 "look",
                 tree(lease.id, null),

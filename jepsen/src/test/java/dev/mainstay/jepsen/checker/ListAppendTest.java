@@ -158,11 +158,11 @@ class ListAppendTest {
 
     @Test
     void aLook_mayBeOld_butNotOlderThanTheLastOfItsClient() {
-        assertValid(new Story().txn(0, a("x", 1)).look(1, r("x", 1)).look(2, r("x")));
+        assertValid(new Story().txn(0, a("x", 1)).localRead(1, r("x", 1)).localRead(2, r("x")));
         assertConvicts(
                 "G-single-process",
                 IsolationLevel.STRICT_SERIALIZABLE,
-                new Story().txn(0, a("x", 1)).look(1, r("x", 1)).look(1, r("x")));
+                new Story().txn(0, a("x", 1)).localRead(1, r("x", 1)).localRead(1, r("x")));
     }
 
     @Test
@@ -170,7 +170,11 @@ class ListAppendTest {
         assertConvicts(
                 "G-single-realtime",
                 IsolationLevel.STRICT_SERIALIZABLE,
-                new Story().txn(0, a("x", 1)).look(1, r("x")).txn(2, r("x")).txn(3, r("x", 1)));
+                new Story()
+                        .txn(0, a("x", 1))
+                        .localRead(1, r("x"))
+                        .txn(2, r("x"))
+                        .txn(3, r("x", 1)));
     }
 
     @Test
@@ -183,8 +187,8 @@ class ListAppendTest {
                         .begin(1, a("y", 1))
                         .ok(0)
                         .ok(1)
-                        .look(2, r("x", 1), r("y"))
-                        .look(3, r("x"), r("y", 1)));
+                        .localRead(2, r("x", 1), r("y"))
+                        .localRead(3, r("x"), r("y", 1)));
     }
 
     @Test

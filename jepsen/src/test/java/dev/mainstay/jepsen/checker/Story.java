@@ -71,7 +71,7 @@ final class Story {
     }
 
     /// Reads that may be old.
-    Story look(long process, Object... reads) {
+    Story localRead(long process, Object... reads) {
         return invoke(process, "look", unread(list(reads))).ok(process, list(reads));
     }
 

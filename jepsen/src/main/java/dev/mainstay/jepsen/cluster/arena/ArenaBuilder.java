@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// What a [LocalArena] is to be like. The hooks that take a node's number are asked again each time
-/// that it is started.
+/// Configures a [LocalArena]. The hooks that take a node's number are called again at each start of
+/// the node.
 public final class ArenaBuilder {
 
     private int nodes = 3;
@@ -28,7 +28,7 @@ public final class ArenaBuilder {
     private @Nullable IntFunction<Path> dataDirectory;
     private Function<? super LocalArena, Optional<Disks>> disks = _ -> Optional.empty();
     private Function<? super LocalArena, Optional<Clocks>> clocks = _ -> Optional.empty();
-    private LastLook lastLook = _ -> {};
+    private Inspection lastLook = _ -> {};
     private final Map<String, String> settings = new TreeMap<>(RESTLESS);
 
     /// Low enough that what is rare in production happens all the time: checkpoints and purges
@@ -51,8 +51,8 @@ public final class ArenaBuilder {
         NAMESPACES
     }
 
-    /// At a cluster that is about to be removed.
-    public interface LastLook {
+    /// Inspects a cluster just before it is removed.
+    public interface Inspection {
         void at(LocalArena arena) throws IOException;
     }
 
@@ -127,7 +127,7 @@ public final class ArenaBuilder {
     }
 
     /// @param look while there still are journals that may tell why
-    public ArenaBuilder ifItCannotStart(LastLook look) {
+    public ArenaBuilder ifItCannotStart(Inspection look) {
         lastLook = look;
         return this;
     }
@@ -137,7 +137,7 @@ public final class ArenaBuilder {
         return LocalArena.start(this);
     }
 
-    LastLook lastLook() {
+    Inspection lastLook() {
         return lastLook;
     }
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// What can be done to nodes on this machine, found out by trying.
+/// The faults that this machine can inject, determined by trying them.
 ///
 /// @param rows in the order in which a report shows them
 public record Capabilities(List<Row> rows) {

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// A process beside the suite that undoes what the suite has made, should that be killed. It sleeps
-/// until its input ends, and the kernel ends that together with the suite.
+/// A watchdog process that removes the suite's resources if the suite is killed. It blocks on its
+/// standard input, which the kernel closes when the suite ends.
 final class CleanupProcess {
 
     private final Process process;

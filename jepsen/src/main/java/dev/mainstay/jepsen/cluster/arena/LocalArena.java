@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Nodes of Mainstay as processes of this machine, with their links in our hands. Any thread; what
-/// changes one node waits for what else changes it.
+/// A cluster of local Mainstay processes whose network links the suite controls. Thread-safe:
+/// changes to one node are serialized.
 public final class LocalArena implements Arena {
 
     private static final Duration START = Duration.ofSeconds(90);
@@ -32,7 +32,7 @@ public final class LocalArena implements Arena {
     private static final Duration LOOK_EVERY = Duration.ofMillis(50);
 
     private final Path home;
-    private final RunResources leftOvers;
+    private final RunResources resources;
     private final CleanupProcess watchdog;
     private final Wiring wiring;
     private final List<NodeHome> places;
@@ -44,12 +44,12 @@ public final class LocalArena implements Arena {
 
     private LocalArena(
             Path home,
-            RunResources leftOvers,
+            RunResources resources,
             CleanupProcess watchdog,
             Wiring wiring,
             List<NodeHome> places) {
         this.home = home;
-        this.leftOvers = leftOvers;
+        this.resources = resources;
         this.watchdog = watchdog;
         this.wiring = wiring;
         this.places = List.copyOf(places);
@@ -180,8 +180,8 @@ public final class LocalArena implements Arena {
     }
 
     /// For what is made beside the nodes: note it there first.
-    public RunResources leftOvers() {
-        return leftOvers;
+    public RunResources resources() {
+        return resources;
     }
 
     @Override
@@ -425,7 +425,7 @@ public final class LocalArena implements Arena {
                 place.process().killWithoutWaiting();
             }
         }
-        try (leftOvers) {
+        try (resources) {
             wiring.close();
         }
         watchdog.dismiss();

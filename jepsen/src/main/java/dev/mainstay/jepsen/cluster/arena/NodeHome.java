@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Where one node lives: its files, its ports and, while it runs, its process. Whoever starts, ends
-/// or changes it holds [#lock].
+/// One node's files, ports and, while it runs, its process. Hold [#lock] to start, stop or change
+/// it.
 final class NodeHome {
 
     final ReentrantLock lock = new ReentrantLock();
@@ -132,7 +132,7 @@ final class NodeHome {
         line.add("setsid");
         line.addAll(launch.line(options, environment, words));
         var builder = new ProcessBuilder(line).directory(folder.toFile());
-        builder.environment().keySet().removeIf(NodeHome::isUsersWish);
+        builder.environment().keySet().removeIf(NodeHome::isUserOverride);
         builder.environment().putAll(environment);
         builder.redirectErrorStream(true)
                 .redirectInput(Path.of("/dev/null").toFile())
@@ -142,9 +142,9 @@ final class NodeHome {
         leftOvers.note(started);
     }
 
-    /// What the user has set for nodes of their own, such as how much these write and in which
-    /// form: journals are read here.
-    static boolean isUsersWish(String variable) {
+    /// Returns true for variables by which users configure their own nodes, such as the log level
+    /// and format. The suite must be able to parse its nodes' logs.
+    static boolean isUserOverride(String variable) {
         return variable.startsWith("MAINSTAY_");
     }
 

@@ -25,7 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// What an operator asks of nodes, each time over a new connection. Blocks its caller.
+/// Sends operator calls to nodes, each over a new connection. Blocks its caller.
 final class Operator {
 
     private static final Duration ANSWER = Duration.ofSeconds(2);

@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What one run has made on this machine, in a file that outlives it. Any thread.
+/// Records the resources that one run has created, in a file that outlives the run. Thread-safe.
 ///
-/// The file is locked while its run lives, so an unlocked one is a crashed run's, and [#sweep]
-/// undoes what it lists, in reverse. Nothing is ended or removed that is not listed there; a
-/// process only if its start time is the one that was noted.
+/// The file is locked while its run lives, so an unlocked file belongs to a crashed run, and
+/// [#sweep] removes what it lists, in reverse order. Nothing unlisted is ever killed or removed,
+/// and a process is killed only if its start time matches the recorded one.
 public final class RunResources implements AutoCloseable {
 
     private static final Duration COMMAND = Duration.ofSeconds(10);

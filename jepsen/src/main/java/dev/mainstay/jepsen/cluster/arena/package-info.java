@@ -1,7 +1,9 @@
-/// A throw-away cluster on this machine that can be attacked, with and without privileges.
+/// A disposable local cluster into which faults can be injected, with or without root. Start at
+/// [LocalArena].
 ///
-/// Whatever it starts or makes is recorded before it can be lost, so that the next start finds what
-/// a crash of the suite left. Knows the product by `bin/mainstay`, its settings and its protocols.
+/// Every process and resource is recorded as it is created, so the next start can clean up after a
+/// crash of the suite. The package knows the product only through `bin/mainstay`, its settings and
+/// its protocols.
 @NullMarked
 package dev.mainstay.jepsen.cluster.arena;
 

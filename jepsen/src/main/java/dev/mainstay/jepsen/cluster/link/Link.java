@@ -6,7 +6,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 
-/// One directed link: how it is hindered now, and how often it was. Any thread.
+/// One directed link: its current impairment, and how often it has affected traffic. Thread-safe.
 final class Link {
 
     private final ReentrantLock lock = new ReentrantLock();

@@ -1,9 +1,9 @@
 package dev.mainstay.jepsen.cluster.link;
 
-/// What stands in the way on one directed link.
+/// The impairment of one directed link.
 ///
-/// @param jitterNanos added to the delay, evenly distributed from zero
-/// @param lossPercent of pieces
+/// @param jitterNanos added to the delay, uniformly distributed from zero
+/// @param lossPercent the share of frames or stream chunks that is lost
 record LinkImpairment(boolean isCut, long delayNanos, long jitterNanos, int lossPercent) {
 
     static final LinkImpairment NONE = new LinkImpairment(false, 0, 0, 0);

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/// All nodes on 127.0.0.1; for each, the others are where its relays are.
+/// Runs all nodes on 127.0.0.1, and has each reach its peers through its own relays.
 public final class RelayWiring implements Wiring {
 
     private static final String LOOPBACK = "127.0.0.1";

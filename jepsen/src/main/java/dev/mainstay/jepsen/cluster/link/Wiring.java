@@ -4,8 +4,8 @@ import dev.mainstay.jepsen.nemesis.Links;
 import java.io.IOException;
 import java.util.List;
 
-/// How the nodes of one machine are connected: with each other by links that can be hindered, and
-/// with clients by ways that never are.
+/// Connects the nodes of one machine: to each other by links that can be impaired, and to clients
+/// by paths that never are.
 public interface Wiring extends AutoCloseable {
 
     /// One word for the report.

@@ -1,7 +1,8 @@
-/// The wires between the nodes of one machine, and the hands that cut, stretch and fray them.
+/// The network between the nodes of one machine, whose links can be cut, delayed and made lossy.
 ///
-/// Two kinds of wire, one kind of switch: [LinkTable] says how each directed link is hindered;
-/// relays (no privileges) and a switch of frames (root) obey it. Knows neither nodes nor faults.
+/// [LinkTable] holds the impairment of each directed link. Two implementations of [Wiring] obey it:
+/// TCP relays, which need no privileges, and an Ethernet switch, which needs root. The package
+/// knows nothing of nodes or faults.
 @NullMarked
 package dev.mainstay.jepsen.cluster.link;
 

@@ -10,7 +10,7 @@ class NodeHomeTest {
     @Test
     void whatTheUserSetForOtherNodes_reachesNoneOfOurs() {
         assertThat(List.of("MAINSTAY_LOG_LEVEL", "MAINSTAY_LOG_FORMAT", "MAINSTAY_JAVA_OPTS"))
-                .allMatch(NodeHome::isUsersWish);
-        assertThat(List.of("PATH", "JAVA_HOME", "LD_PRELOAD")).noneMatch(NodeHome::isUsersWish);
+                .allMatch(NodeHome::isUserOverride);
+        assertThat(List.of("PATH", "JAVA_HOME", "LD_PRELOAD")).noneMatch(NodeHome::isUserOverride);
     }
 }

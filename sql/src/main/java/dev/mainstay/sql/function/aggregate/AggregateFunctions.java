@@ -2,8 +2,8 @@ package dev.mainstay.sql.function.aggregate;
 
 import dev.mainstay.sql.function.Builtins;
 
-/// All aggregates over numbers, text and values of any type. The ranks of a hypothetical row are
-/// the executor's.
+/// Registers the aggregates over numbers, text and values of any type. The hypothetical-set
+/// aggregates, such as `rank`, are in the executor.
 public final class AggregateFunctions {
 
     private AggregateFunctions() {}

@@ -15,7 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `string_agg` and `array_agg`: all values, one behind the other.
+/// `string_agg` and `array_agg`, which concatenate their inputs.
 final class CollectingAggregates {
 
     private static final int REFERENCE = 32;

@@ -41,7 +41,7 @@ final class CountAggregates {
         }
     }
 
-    /// Whether all, or else any, were true.
+    /// The state of `bool_and` and `bool_or`.
     private static final class Truth implements Aggregate.State {
 
         private final boolean isAll;

@@ -3,11 +3,11 @@ package dev.mainstay.sql.function.aggregate;
 import dev.mainstay.sql.type.Numeric;
 import java.math.BigDecimal;
 
-/// A sum of finite numerics that may grow longer than a numeric. As long as the digits fit a `long`
-/// nothing is allocated.
+/// An exact sum of finite numerics, which may exceed the range of a numeric. It allocates nothing
+/// while the digits fit a `long`.
 final class ExactSum {
 
-    /// The greatest of all values; the sum shows as many digits.
+    /// The greatest scale of all inputs, which is the scale of the sum.
     private int scale;
 
     /// With the value `small / 10^scale`, to be added to `rest`.

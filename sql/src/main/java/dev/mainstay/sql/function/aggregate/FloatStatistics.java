@@ -6,8 +6,8 @@ import dev.mainstay.sql.function.number.FloatFunctions;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// `avg`, `variance` and `stddev` of floats. The squares of the differences are summed up as Youngs
-/// and Cramer do, which loses little.
+/// `avg`, `variance` and `stddev` of floats, by the numerically stable algorithm of Youngs and
+/// Cramer.
 final class FloatStatistics {
 
     private enum Result {

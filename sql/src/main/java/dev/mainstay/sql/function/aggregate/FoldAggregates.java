@@ -9,8 +9,8 @@ import dev.mainstay.sql.function.Fn;
 import dev.mainstay.sql.seed.Seed;
 import org.jspecify.annotations.Nullable;
 
-/// Aggregates that are one function of two values, used again and again, such as `max` of any type:
-/// the catalog names the function.
+/// Aggregates that fold their inputs with one binary function, such as `max`. The catalog names the
+/// function.
 final class FoldAggregates {
 
     private FoldAggregates() {}

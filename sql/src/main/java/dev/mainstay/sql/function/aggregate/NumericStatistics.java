@@ -49,7 +49,7 @@ final class NumericStatistics {
         /// May be longer than a numeric, though the variance is none.
         private BigDecimal squares = BigDecimal.ZERO;
 
-        /// Special values are counted apart, so that they can be taken out again.
+        /// NaN and the infinities are counted separately, so that they can be removed again.
         private long notNumbers;
 
         private long infinities;
@@ -115,7 +115,7 @@ final class NumericStatistics {
                 return true;
             }
             if (value.scale() == sum.scale() && value.scale() > 0 && --widest == 0) {
-                // The others show fewer digits, and only they know how many.
+                // The remaining values have smaller scales, which this state does not record.
                 return false;
             }
             count--;

@@ -33,7 +33,7 @@ final class Percentiles {
         }
     }
 
-    /// The value that is there most often; the first of several.
+    /// The most frequent value; the first one if there is a tie.
     private static final class Mode implements Aggregate.State {
 
         private final CallSite call;

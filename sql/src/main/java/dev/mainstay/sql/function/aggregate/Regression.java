@@ -8,7 +8,7 @@ import dev.mainstay.sql.function.number.FloatFunctions;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Pairs (y, x) and the line through them: `regr_*`, `covar_*` and `corr`.
+/// The state of the linear regression aggregates over pairs (y, x): `regr_*`, `covar_*` and `corr`.
 final class Regression implements Aggregate.State {
 
     private final Function<Regression, @Nullable Object> result;

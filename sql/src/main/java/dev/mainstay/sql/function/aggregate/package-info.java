@@ -1,4 +1,5 @@
-/// Aggregates: what is known of the rows added so far, one state a group.
+/// The built-in aggregates, each with one transition state per group. Start at
+/// [AggregateFunctions].
 @NullMarked
 package dev.mainstay.sql.function.aggregate;
 

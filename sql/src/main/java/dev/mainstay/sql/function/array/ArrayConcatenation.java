@@ -10,7 +10,7 @@ import dev.mainstay.sql.type.ValueLimit;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Arrays made longer: by an element, or by another array.
+/// Appends and prepends elements to arrays, and concatenates arrays.
 public final class ArrayConcatenation {
 
     private ArrayConcatenation() {}

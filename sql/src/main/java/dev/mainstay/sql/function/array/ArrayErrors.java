@@ -3,7 +3,7 @@ package dev.mainstay.sql.function.array;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// What functions over arrays complain about.
+/// The errors of the array functions.
 final class ArrayErrors {
 
     static final int MAX_DIMENSIONS = 6;

@@ -10,7 +10,7 @@ import dev.mainstay.sql.type.PgArray;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Shapes of arrays, and how they compare as sets.
+/// Functions for the dimensions of arrays, and the containment and overlap operators.
 public final class ArrayFunctions {
 
     private ArrayFunctions() {}

@@ -16,7 +16,8 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Elements found, taken out, replaced, or repeated to make an array. Here NULL equals NULL.
+/// Functions that find, remove or replace array elements, or fill an array. They treat NULL as
+/// equal to NULL.
 public final class ElementFunctions {
 
     private ElementFunctions() {}

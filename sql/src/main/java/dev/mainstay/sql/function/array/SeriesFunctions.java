@@ -23,7 +23,7 @@ import java.util.NoSuchElementException;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Sets: numbers from a start to a stop, an array's elements, its subscripts.
+/// The set-returning functions `generate_series`, `unnest` and `generate_subscripts`.
 public final class SeriesFunctions {
 
     private SeriesFunctions() {}
@@ -68,7 +68,7 @@ public final class SeriesFunctions {
         return new Numbers(integer(arguments[0]), integer(arguments[1]), step, box);
     }
 
-    /// Counts without running over the end of its type.
+    /// Counts without overflowing its type.
     private static final class Numbers implements Iterator<@Nullable Object> {
 
         private final long stop;
@@ -144,7 +144,7 @@ public final class SeriesFunctions {
             try {
                 next = value.add(step);
             } catch (SqlException _) {
-                // No number is that long, so it lies behind the stop.
+                // The next number overflows, so it lies beyond the stop.
                 next = null;
             }
             return value;

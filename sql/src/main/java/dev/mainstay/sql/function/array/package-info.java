@@ -1,4 +1,5 @@
-/// Functions over arrays, and sets made from them or from a start and a step.
+/// Array and enum functions, and the set-returning functions over arrays and series. Start at
+/// [ArrayFunctions].
 @NullMarked
 package dev.mainstay.sql.function.array;
 

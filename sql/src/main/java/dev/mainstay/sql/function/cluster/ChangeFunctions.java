@@ -12,7 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What was committed, and up to where a statement sees it.
+/// Functions that return committed changes and the position of a statement's snapshot.
 public final class ChangeFunctions {
 
     private static final long DAY_MICROS = 86_400_000_000L;

@@ -14,17 +14,17 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What PostgreSQL keeps in its control file, as far as it has a meaning here; the rest is null. A
-/// timeline is a leader's term.
+/// The `pg_control_*` functions and their relatives. Fields without a meaning in Mainstay are null,
+/// and a timeline is a Raft term.
 public final class ControlFunctions {
 
-    /// The files of an archive, which there is not.
+    /// There is no WAL archive, so its list of files is empty.
     private static final List<@Nullable Object> NOTHING = List.of();
 
     private static final long SEGMENT = 16 << 20;
 
-    /// Numbers of transactions never come round here, so that none gets old; smaller ones are
-    /// PostgreSQL's marks for what is older than all.
+    /// Transaction ids never wrap around here, so none ages. Smaller ids are PostgreSQL's special
+    /// ids for frozen transactions.
     private static final long FIRST_NORMAL = 3;
 
     private static final int MONITOR = 3373;
@@ -94,7 +94,8 @@ public final class ControlFunctions {
         return argument == null ? 0L : argument;
     }
 
-    /// Every applied transaction counts as one: what is stored is whole at each.
+    /// Every applied transaction counts as a checkpoint, because the stored state is consistent
+    /// after each.
     private static Object checkpoint(CallSite call) {
         var now = cluster(call).position();
         int term = (int) now.term();
@@ -139,8 +140,8 @@ public final class ControlFunctions {
                 .end();
     }
 
-    /// The file in which PostgreSQL would have this position. Those who compute with positions in
-    /// units of files ask for it.
+    /// Returns the name of the WAL file in which PostgreSQL would have this LSN, for tools that
+    /// measure positions in files.
     private static String fileName(CallSite call, @Nullable Object lsn) {
         if (call.env().session().backend().isStandby()) {
             throw RecoveryFunctions.inProgress("pg_walfile_name()");

@@ -15,7 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Who belongs to the cluster, and whether all hold the same.
+/// Functions that inspect and change the cluster's membership, and compare the members' data.
 public final class MemberFunctions {
 
     private static final Duration ANSWERS = Duration.ofSeconds(10);
@@ -126,13 +126,13 @@ public final class MemberFunctions {
         return "";
     }
 
-    /// Settings are a part of the catalog, which the statement has just read: they hold already.
+    /// Nothing needs reloading: settings are in the catalog, which the statement has just read.
     private static Object reload(CallSite call) {
         checkMayChange(call, "pg_reload_conf");
         return true;
     }
 
-    /// Whether a majority is left without it, of those that answer now.
+    /// Returns true if the members that respond now would still be a majority without this one.
     private static boolean canFail(CallSite call, String name) {
         if (!member(call, name).votes()) {
             return true;

@@ -13,7 +13,8 @@ import dev.mainstay.sql.type.Interval;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Positions in the log, and what is asked of a standby or of the leader only.
+/// PostgreSQL's functions for WAL positions and recovery, some of which work only on a standby or
+/// only on the leader.
 public final class RecoveryFunctions {
 
     private static final long MILLI = 1_000;
@@ -60,7 +61,7 @@ public final class RecoveryFunctions {
         return cluster(call).position().lsn();
     }
 
-    /// What queries show.
+    /// Returns the position that queries on this node see.
     private static Cluster.Position replayed(CallSite call) {
         var held = call.env().session().backend().heldAt();
         return held == null ? cluster(call).position() : held;

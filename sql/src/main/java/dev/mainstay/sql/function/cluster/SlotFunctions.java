@@ -110,7 +110,8 @@ public final class SlotFunctions {
         return IntStream.of(oids).mapToObj(Types::get).toList();
     }
 
-    /// How much may be written until the slot is given up; null if that is not limited.
+    /// Returns how many bytes can be written before the slot is invalidated, or null if there is no
+    /// limit.
     private static @Nullable Long safeBytes(Env env, ReplicationSlots.Shown slot) {
         long megabytes = number(env, "max_slot_wal_keep_size");
         var lsn = slot.lsn();

@@ -18,7 +18,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// `pgcrypto`: digests and random bytes. Its ciphers and password hashes are not built.
+/// The digests and random bytes of `pgcrypto`. Its ciphers and password hashes are not implemented.
 public final class DigestFunctions {
 
     private static final int RANDOM_MAX = 1_024;
@@ -64,7 +64,7 @@ public final class DigestFunctions {
 
     private static byte[] hmac(byte[] bytes, byte[] key, String name) {
         var algorithm = "Hmac" + algorithm(name).replace("-", "");
-        // An empty key is one of zeros, which Java does not take otherwise.
+        // Java rejects an empty key. A zero byte is equivalent.
         var secret = key.length == 0 ? new byte[1] : key;
         try {
             var mac = Mac.getInstance(algorithm);

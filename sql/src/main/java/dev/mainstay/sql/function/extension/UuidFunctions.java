@@ -21,10 +21,10 @@ public final class UuidFunctions {
     private static final long MULTICAST = 0x0100_0000_0000L;
     private static final int NODE_BITS = 48;
 
-    /// From which version 1 counts, in steps of 100 ns.
+    /// The epoch of version 1 UUIDs, which count in steps of 100 ns.
     private static final Instant GREGORIAN = Instant.parse("1582-10-15T00:00:00Z");
 
-    /// Of this process: a real network address would tell where it runs.
+    /// A random node id for this process. A real MAC address would reveal where it runs.
     private static final long NODE = new SecureRandom().nextLong();
 
     private static final AtomicLong LAST = new AtomicLong();

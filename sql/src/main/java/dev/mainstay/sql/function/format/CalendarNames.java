@@ -29,7 +29,7 @@ final class CalendarNames {
         "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"
     };
 
-    /// From December to January, so that none hides a longer one behind it.
+    /// Ordered from December to January, so that no numeral matches as the prefix of a longer one.
     static final String[] ROMAN_MONTHS = {
         "XII", "XI", "X", "IX", "VIII", "VII", "VI", "V", "IV", "III", "II", "I"
     };
@@ -53,7 +53,7 @@ final class CalendarNames {
         };
     }
 
-    /// What follows a number in English.
+    /// Returns the English ordinal suffix of a number.
     static String ordinal(CharSequence number) {
         int length = number.length();
         if (length == 0 || number.charAt(length - 1) < '0' || number.charAt(length - 1) > '9') {

@@ -13,7 +13,7 @@ import dev.mainstay.sql.type.time.DateTimeParts;
 import dev.mainstay.sql.type.time.Timestamps;
 import java.util.Locale;
 
-/// Writes timestamps and intervals by a template. One object a value.
+/// Formats a timestamp or an interval by a `to_char` template. Each value needs a new instance.
 final class DateFormatter {
 
     private static final int NAME_WIDTH = 9;
@@ -253,7 +253,7 @@ final class DateFormatter {
         out.append(text).repeat(' ', Math.max(0, width - text.length()));
     }
 
-    /// A minus sign takes no place away from the digits.
+    /// A minus sign does not count towards the width.
     private static int width(boolean isFilled, int digits, long value) {
         return isFilled ? 0 : value >= 0 ? digits : digits + 1;
     }

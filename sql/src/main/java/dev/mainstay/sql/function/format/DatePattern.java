@@ -71,7 +71,7 @@ record DatePattern(String text, Field field, Case letters) {
         }
     }
 
-    /// The first that fits counts.
+    /// The first pattern that matches is used.
     private static final List<DatePattern> ALL = all();
 
     private static List<DatePattern> all() {

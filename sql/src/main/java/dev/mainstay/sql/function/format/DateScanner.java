@@ -10,8 +10,8 @@ import dev.mainstay.sql.function.format.DateTemplate.Ordinal;
 import dev.mainstay.sql.type.Zone;
 import java.util.List;
 
-/// Reads a text by a template. Blanks and punctuation need not match exactly, unless the template
-/// says `FX`. One object a text.
+/// Parses a date by a template. Blanks and punctuation need not match exactly unless the template
+/// has `FX`. Each text needs a new instance.
 final class DateScanner {
 
     private static final int[] TENS = {100_000, 10_000, 1000, 100, 10, 1};
@@ -103,7 +103,7 @@ final class DateScanner {
         }
     }
 
-    /// A character of the template that is no field.
+    /// Consumes a template character that is not a field.
     private void pass(Node node) {
         int next = isOver() ? at : at + Character.charCount(input.codePointAt(at));
         if (isStandard && !input.substring(at, next).equals(node.text())) {

@@ -5,7 +5,7 @@ import dev.mainstay.sql.memory.BoundedCache;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A template for dates and times, taken apart.
+/// A parsed template for dates and times.
 record DateTemplate(List<Node> nodes) {
 
     enum Kind {
@@ -81,7 +81,7 @@ record DateTemplate(List<Node> nodes) {
         return new DateTemplate(List.copyOf(nodes));
     }
 
-    /// One character, or all between quotes; answers where it ends.
+    /// Reads one literal character or a quoted text, and returns the index after it.
     private static int text(String template, int from, List<Node> nodes) {
         int at = from;
         if (at == template.length()) {

@@ -2,7 +2,7 @@ package dev.mainstay.sql.function.format;
 
 import dev.mainstay.sql.function.Builtins;
 
-/// All functions that write and read by templates.
+/// Registers the functions that format and parse by templates.
 public final class FormatFunctions {
 
     private FormatFunctions() {}

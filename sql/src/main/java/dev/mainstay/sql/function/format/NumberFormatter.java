@@ -4,7 +4,7 @@ import dev.mainstay.sql.function.format.NumberTemplate.Node;
 import dev.mainstay.sql.function.format.NumberTemplate.SignPlace;
 import java.util.Locale;
 
-/// Writes a number's digits by a template. One object a value.
+/// Formats a number by a `to_char` template. Each value needs a new instance.
 final class NumberFormatter {
 
     private static final int ROMAN_WIDTH = 15;

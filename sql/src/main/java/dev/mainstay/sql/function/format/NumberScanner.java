@@ -10,7 +10,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import java.math.BigDecimal;
 
-/// Reads a number by a template. One object a text.
+/// Parses a number by a `to_number` template. Each text needs a new instance.
 final class NumberScanner {
 
     private static final String NUMBER_CHARACTERS = "0123456789.,+-";

@@ -7,7 +7,7 @@ import dev.mainstay.sql.memory.BoundedCache;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A template for numbers, taken apart, with what its fields say together. Immutable once parsed.
+/// A parsed template for numbers, with the totals derived from its fields. Immutable once parsed.
 final class NumberTemplate {
 
     enum Field {

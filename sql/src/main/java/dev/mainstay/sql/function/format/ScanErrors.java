@@ -3,7 +3,7 @@ package dev.mainstay.sql.function.format;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// Why a text does not fit its template.
+/// The errors for a text that does not match its template.
 final class ScanErrors {
 
     private static final String HINT =

@@ -116,7 +116,7 @@ final class ScannedDate {
         yearDigits = digits;
     }
 
-    /// The year nearest to 2020 that ends so.
+    /// Expands a short year to the year nearest to 2020 with these last digits.
     private static int nearest(int year) {
         if (year < 70) {
             return year + 2000;

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Makes SQL values of JSON, as a row's columns want them. One object a statement's call.
+/// Converts JSON to the SQL values of a row's columns, as `json_populate_record` does. There is one
+/// instance per call in a statement.
 final class FromJson {
 
     private final CallSite call;
@@ -27,7 +28,7 @@ final class FromJson {
         this.call = call;
     }
 
-    /// What a composite type's rows consist of.
+    /// Returns the columns of a composite type.
     List<RowColumn> columns(PgType composite) {
         var relation = call.env().catalog().relation(composite.relation());
         var columns = new CheckedList<RowColumn>();
@@ -45,7 +46,7 @@ final class FromJson {
         return columns;
     }
 
-    /// @param base what fields that the object lacks keep
+    /// @param base supplies the fields that the object lacks
     PgRecord row(JsonSource object, int type, List<RowColumn> columns, @Nullable PgRecord base) {
         var types =
                 NamedTypes.of(
@@ -85,7 +86,7 @@ final class FromJson {
         return checked(declared, value(source, base, declared.baseTypmod(), place, present));
     }
 
-    /// The same value, if its type is no domain that refuses it.
+    /// Returns the value, after checking it against the constraints if its type is a domain.
     <T extends @Nullable Object> T checked(PgType type, T value) {
         if (type.kind() == TypeKind.DOMAIN) {
             call.env().formats().names().checkDomain(type.oid(), value);

@@ -14,7 +14,7 @@ import dev.mainstay.sql.type.json.JsonWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `json_agg` and its like.
+/// The aggregates that build JSON, such as `json_agg`.
 final class JsonAggregates {
 
     private static final int JSON_AGG = 3175;

@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 
-/// Functions that make JSON of SQL values.
+/// Functions that build JSON from SQL values.
 final class JsonConstructors {
 
     private JsonConstructors() {}

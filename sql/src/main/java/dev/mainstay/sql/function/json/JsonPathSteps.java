@@ -7,7 +7,8 @@ import dev.mainstay.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Steps of a path, which are texts even where they count, and rows of a key and a value.
+/// Helpers for the `text[]` paths of the JSON operators, whose array indexes are texts too, and for
+/// rows of a key and a value.
 final class JsonPathSteps {
 
     static final List<PgType> KEY_AND_TEXT = keyAnd(Oids.TEXT);
@@ -25,7 +26,8 @@ final class JsonPathSteps {
         return new PgRecord(Oids.RECORD, types, fields);
     }
 
-    /// The number that a step is, with blanks before it allowed, or null.
+    /// Parses a step as an array index, allowing leading blanks. Returns null if it is not a
+    /// number.
     static @Nullable Integer index(String step) {
         var digits = step.stripLeading();
         if (digits.length() > 11 || digits.endsWith("-") || digits.endsWith("+")) {

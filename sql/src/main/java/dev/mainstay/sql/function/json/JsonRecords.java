@@ -16,8 +16,8 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Functions that make rows of JSON objects. What the rows consist of says the first argument's
-/// type, or the list of columns behind the call in FROM.
+/// Functions that convert JSON objects to rows. The row type comes from the first argument, or from
+/// the column definition list in FROM.
 final class JsonRecords {
 
     private JsonRecords() {}

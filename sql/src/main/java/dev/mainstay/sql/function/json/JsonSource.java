@@ -14,10 +14,10 @@ sealed interface JsonSource {
 
     Kind kind();
 
-    /// A string without its quotes, everything else as JSON.
+    /// Returns a string without its quotes, and any other value as JSON text.
     String text();
 
-    /// As JSON in any case.
+    /// Returns the value as JSON text, even if it is a string.
     String json();
 
     Json value();

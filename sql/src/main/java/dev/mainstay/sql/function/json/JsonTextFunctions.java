@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Functions that take a json apart. Parts keep the text that they were written with.
+/// Functions that extract parts of a json value. The parts keep their original text.
 final class JsonTextFunctions {
 
     private JsonTextFunctions() {}

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Functions that answer a changed jsonb.
+/// Functions that return a modified copy of a jsonb value.
 final class JsonbChanges {
 
     private JsonbChanges() {}
@@ -48,7 +48,7 @@ final class JsonbChanges {
         return PathChange.apply(createsMissing ? Kind.SET : Kind.REPLACE, target, path, value);
     }
 
-    /// What a NULL as the new value does, its last argument says.
+    /// `jsonb_set_lax`: the last argument decides what a NULL as the new value does.
     private static @Nullable Json setLax(@Nullable Object[] a) {
         if (a[0] == null || a[1] == null || a[3] == null) {
             return null;
@@ -77,7 +77,7 @@ final class JsonbChanges {
         };
     }
 
-    /// Two objects become one; everything else an array.
+    /// Merges two objects. Any other pair is concatenated as arrays.
     private static Json concat(Json a, Json b) {
         if (a instanceof Json.Members first && b instanceof Json.Members second) {
             var keys = new CheckedList<>(Arrays.asList(first.keys()));

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Functions that take a jsonb apart.
+/// Functions that extract parts of a jsonb value.
 final class JsonbFunctions {
 
     private JsonbFunctions() {}

@@ -9,9 +9,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Changes what a path leads to, in a copy: only the containers on the way are new.
+/// Changes the value at a path, copying only the containers along the path.
 ///
-/// @param value the new one; null when deleting
+/// @param value the new value; null for a delete
 record PathChange(Kind kind, @Nullable Object[] path, @Nullable Json value) {
 
     enum Kind {

@@ -6,7 +6,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import java.util.List;
 
-/// What the fields of a row are called: by the value itself, by its type, else f1, f2 and so on.
+/// Finds the names of a row's fields: from the value, else from its type, else f1, f2 and so on.
 final class RowNames {
 
     private RowNames() {}

@@ -16,7 +16,7 @@ import dev.mainstay.sql.type.json.JsonParser;
 import dev.mainstay.sql.type.json.JsonReader;
 import org.jspecify.annotations.Nullable;
 
-/// Makes jsonb values of SQL values.
+/// Converts SQL values to jsonb.
 final class ToJson {
 
     private ToJson() {}

@@ -56,7 +56,7 @@ final class ToJsonText {
         }
     }
 
-    /// What a domain is made of.
+    /// Returns the base type of a domain.
     static PgType baseOf(PgType domain, CallSite call) {
         var type = domain;
         while (type.kind() == TypeKind.DOMAIN) {
@@ -99,7 +99,7 @@ final class ToJsonText {
         };
     }
 
-    /// Answers where the next element is.
+    /// Writes one dimension, and returns the index of the next element.
     private int array(PgArray array, int dimension, int from, boolean hasLines) {
         int at = from;
         int length = array.dimensions() == 0 ? 0 : array.lengths()[dimension];

@@ -1,4 +1,5 @@
-/// What functions and operators do with json, jsonb and jsonpath. Any thread.
+/// The functions and operators of json and jsonb. Start at [JsonFunctions]. They may run on any
+/// thread.
 @NullMarked
 package dev.mainstay.sql.function.json;
 

@@ -9,7 +9,7 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Inet;
 import java.math.BigInteger;
 
-/// Addresses as bits and as numbers.
+/// Bitwise operators and arithmetic on IP addresses.
 final class AddressArithmetic {
 
     private AddressArithmetic() {}

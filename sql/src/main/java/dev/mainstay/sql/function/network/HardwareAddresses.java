@@ -7,7 +7,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.ComparisonFunctions;
 
-/// macaddr and macaddr8.
+/// The functions of macaddr and macaddr8.
 final class HardwareAddresses {
 
     private static final long SIX_BYTES = 0xFFFF_FFFF_FFFFL;

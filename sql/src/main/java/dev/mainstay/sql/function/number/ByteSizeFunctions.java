@@ -14,7 +14,7 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Locale;
 
-/// Numbers of bytes as people read and write them.
+/// Formats and parses sizes in bytes: `pg_size_pretty` and `pg_size_bytes`.
 public final class ByteSizeFunctions {
 
     private static final List<String> UNITS = List.of("bytes", "kB", "MB", "GB", "TB", "PB");

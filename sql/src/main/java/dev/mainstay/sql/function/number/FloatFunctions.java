@@ -7,8 +7,8 @@ import dev.mainstay.sql.function.Builtins;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Arithmetic, roots, powers and logarithms of float4 and float8. A result that is infinite or zero
-/// only because it has no room is an error.
+/// Arithmetic, roots, powers and logarithms of float4 and float8. Overflow and underflow are
+/// errors.
 public final class FloatFunctions {
 
     private FloatFunctions() {}
@@ -83,7 +83,7 @@ public final class FloatFunctions {
         return sum;
     }
 
-    /// After a sum of these two that is infinite: an error, unless one of them was.
+    /// Call when the sum of `a` and `b` is infinite. Throws unless an operand was infinite too.
     public static void checkOverflow(double a, double b) {
         if (!Double.isInfinite(a) && !Double.isInfinite(b)) {
             throw NumberErrors.overflow();

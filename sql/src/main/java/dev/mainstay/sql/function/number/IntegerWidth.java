@@ -21,7 +21,7 @@ public enum IntegerWidth {
         this.min = min;
     }
 
-    /// With which PostgreSQL's names for functions begin.
+    /// Returns the prefix of PostgreSQL's function names for this type.
     String prefix() {
         return prefix;
     }
@@ -30,7 +30,7 @@ public enum IntegerWidth {
         return NumberErrors.outOfRange(type);
     }
 
-    /// The type's value of this number; 22003 if it has none.
+    /// Converts a number to this type, or throws 22003 if it is out of range.
     public Object of(long value) {
         // As ~min is the greatest number.
         if (value < min || value > ~min) {
@@ -39,7 +39,7 @@ public enum IntegerWidth {
         return cut(value);
     }
 
-    /// The type's value with the lowest bits.
+    /// Converts a number to this type by dropping its high bits.
     Object cut(long value) {
         return switch (this) {
             case INT2 -> (short) value;
@@ -48,7 +48,7 @@ public enum IntegerWidth {
         };
     }
 
-    /// The nearest whole number; an even one if two are as near.
+    /// Rounds to the nearest integer, and ties to even.
     public Object of(double value) {
         double whole = Math.rint(value);
         if (!(whole >= min && whole < -(double) min)) {
@@ -57,7 +57,7 @@ public enum IntegerWidth {
         return cut((long) whole);
     }
 
-    /// The nearest whole number; the greater one if two are as near.
+    /// Rounds to the nearest integer, and ties away from zero.
     public Object of(Numeric value) {
         if (!value.isFinite()) {
             throw new SqlException(

@@ -3,7 +3,7 @@ package dev.mainstay.sql.function.number;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// What functions over numbers complain about.
+/// The errors of the numeric functions.
 public final class NumberErrors {
 
     private NumberErrors() {}

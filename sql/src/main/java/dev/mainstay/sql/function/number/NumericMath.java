@@ -8,19 +8,19 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 
-/// Roots, exponentials and logarithms of numerics, right to the last digit shown. How many digits
-/// that are is PostgreSQL's rule: at least 16 significant ones, by its own estimates of the result.
+/// Roots, exponentials and logarithms of numerics, correct to the last digit shown. The scale
+/// follows PostgreSQL's rule: at least 16 significant digits, by its estimate of the result.
 public final class NumericMath {
 
     private static final double LOG10_E = 0.434294481903252;
     private static final double LN_10 = 2.302585092994046;
 
-    /// An exponent from here on makes a number that is too long.
+    /// From this exponent on, the result overflows.
     private static final int MAX_EXPONENT = 6_000;
 
     private static final int MAX_WEIGHT = 2_000;
 
-    /// Digits beyond those shown, so that rounding sees the truth.
+    /// Extra digits that make the final rounding correct.
     private static final int GUARD = 10;
 
     private static final BigDecimal NEAR_ONE_BELOW = new BigDecimal("0.9");

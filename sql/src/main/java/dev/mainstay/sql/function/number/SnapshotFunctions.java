@@ -8,7 +8,7 @@ import dev.mainstay.sql.type.PgSnapshot;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What a pg_snapshot says of transactions.
+/// The functions that read a pg_snapshot.
 public final class SnapshotFunctions {
 
     private SnapshotFunctions() {}

@@ -29,7 +29,7 @@ public final class Trigonometry {
                 .two("datan2", (_, a, b) -> Math.atan2(float8(a), float8(b)));
     }
 
-    /// An infinite angle points nowhere.
+    /// Rejects an infinite angle.
     static double angle(double value) {
         if (Double.isInfinite(value)) {
             throw NumberErrors.inputOutOfRange();

@@ -67,7 +67,7 @@ public final class WidthBucket {
                 Double.isInfinite(upper - lower)
                         ? (operand / 2 - lower / 2) / (upper / 2 - lower / 2)
                         : (operand - lower) / (upper - lower);
-        // The quotient may round to 1, which would be a lie.
+        // The quotient may round up to 1, which would give a bucket beyond the last.
         return Math.min((int) (count * part), count - 1) + 1;
     }
 

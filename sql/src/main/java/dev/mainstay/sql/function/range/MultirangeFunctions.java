@@ -16,7 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Multiranges: made from ranges, joined and cut.
+/// The constructors and set operations of multiranges.
 final class MultirangeFunctions {
 
     private static final int RANGE_AGG = 4301;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What can be asked of ranges and of multiranges, in any pair.
+/// The predicates over ranges and multiranges, in any combination.
 final class RangeComparisons {
 
     @FunctionalInterface

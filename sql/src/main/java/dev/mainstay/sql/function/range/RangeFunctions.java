@@ -15,8 +15,8 @@ import dev.mainstay.sql.type.RangeOrder;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Ranges: made from bounds, asked for them, joined and cut. What ranges and multiranges have in
-/// common is in [RangeComparisons].
+/// The constructors, accessors and set operations of ranges. The predicates that ranges share with
+/// multiranges are in [RangeComparisons].
 public final class RangeFunctions {
 
     private RangeFunctions() {}

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A range or multirange as its parts, none for an empty one: so both are asked alike.
+/// A range or multirange as a list of non-empty ranges, so that one implementation serves both.
 record RangeParts(List<PgRange> ranges) {
 
     static RangeParts of(@Nullable Object value) {

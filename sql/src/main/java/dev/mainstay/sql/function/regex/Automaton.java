@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a [NfaProgram] over a text: all its paths at once, as one state. States and their steps are
-/// kept, so a pattern soon costs one look-up a character. Any thread.
+/// A lazily built DFA for an [NfaProgram]. Each state is a set of NFA instructions. States and
+/// transitions are cached, so a pattern soon costs one lookup per character. Thread-safe.
 final class Automaton {
 
     private static final int ASCII = 128;
 
-    /// Bits of all states kept, after which it starts anew.
+    /// The total size of the cached states, in bits, at which the cache is dropped.
     private static final long MAX_BITS = 32_000_000;
 
     private static final int MAX_STATES = 5_000;
@@ -30,7 +30,7 @@ final class Automaton {
     private final Map<Side, State> starts = new EnumMap<>(Side.class);
     private volatile Map<State, State> states = new ConcurrentHashMap<>();
 
-    /// @param isSearch whether a match may begin at any place passed, not only at the first
+    /// @param isSearch whether a match may begin at any position, not only at the first
     Automaton(NfaProgram program, boolean isSearch) {
         this.program = program;
         this.isSearch = isSearch;
@@ -66,12 +66,12 @@ final class Automaton {
         }
     }
 
-    /// What a state does before a character: whether a match ends there, and where it goes; null is
-    /// nowhere.
+    /// A transition on one character: whether a match ends before it, and the next state, or null
+    /// if there is none.
     private record Edge(boolean isEnd, @Nullable State next) {}
 
-    /// A place where a match ends, from `from` on and up to `limit`, or -1: the last one, or with
-    /// `isFirst` the first.
+    /// Returns the position between `from` and `limit` at which the last match ends, or the first
+    /// if `isFirst`. Returns -1 if there is no match.
     int end(CodePoints text, int from, int limit, boolean isFirst) {
         int found = -1;
         int direction = program.isBackward() ? -1 : 1;
@@ -92,7 +92,7 @@ final class Automaton {
         return found;
     }
 
-    /// All places where a match ends.
+    /// Returns all positions at which a match ends.
     BitSet ends(CodePoints text, int from, int limit) {
         var found = new BitSet();
         int direction = program.isBackward() ? -1 : 1;
@@ -129,7 +129,7 @@ final class Automaton {
             return known;
         }
         if (states.size() >= maxStates) {
-            // Whoever runs now keeps its states alive.
+            // Matches in progress keep their references to the old states.
             states = new ConcurrentHashMap<>();
         }
         states.put(state, state);

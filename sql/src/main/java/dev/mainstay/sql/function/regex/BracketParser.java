@@ -24,7 +24,7 @@ final class BracketParser {
 
     CharSet parse() {
         boolean isNegative = skip("^");
-        // A bracket in the first place is itself.
+        // A closing bracket in the first position is a literal.
         boolean isFirst = true;
         while (isFirst || !sees("]")) {
             if (at >= pattern.length()) {

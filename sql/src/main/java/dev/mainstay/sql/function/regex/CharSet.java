@@ -2,7 +2,7 @@ package dev.mainstay.sql.function.regex;
 
 import java.util.function.IntPredicate;
 
-/// A set of characters: a bitmap for ASCII, a question for the rest.
+/// A set of characters: a bitmap for ASCII, and a predicate for the rest.
 final class CharSet {
 
     private static final int ASCII = 128;

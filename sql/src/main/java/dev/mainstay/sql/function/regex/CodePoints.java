@@ -2,7 +2,7 @@ package dev.mainstay.sql.function.regex;
 
 import org.jspecify.annotations.Nullable;
 
-/// A text whose places count characters, not Java's halves of them.
+/// A text indexed by code points instead of UTF-16 units.
 final class CodePoints {
 
     private final String text;

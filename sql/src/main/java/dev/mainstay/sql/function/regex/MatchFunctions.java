@@ -13,7 +13,7 @@ import dev.mainstay.sql.type.ValueLimit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `regexp_match` and others that answer parts of the text or their places.
+/// `regexp_match` and the other functions that return matched substrings or their positions.
 final class MatchFunctions {
 
     /// What a short text costs in a list, at least, and an array of one.

@@ -3,8 +3,8 @@ package dev.mainstay.sql.function.regex;
 import dev.mainstay.sql.error.CheckedList;
 import java.util.List;
 
-/// An expression as a nondeterministic automaton: instructions that lead to others. Read forwards
-/// it matches the text; made backwards it matches the text from its end.
+/// A regular expression compiled to a nondeterministic automaton. A program that is compiled
+/// backwards matches the text from its end.
 final class NfaProgram {
 
     /// Nested counts multiply, as in `((a{99}){99}){99}`.
@@ -20,7 +20,8 @@ final class NfaProgram {
 
         record At(RegexNode.Edge edge, int next) implements Step {}
 
-        /// Goes on if a match of its own begins here, or ends here.
+        /// A lookahead or lookbehind: continues depending on whether its own automaton matches
+        /// here.
         record Lookaround(Automaton automaton, boolean isNegative, int next) implements Step {}
 
         record End() implements Step {}
@@ -30,8 +31,8 @@ final class NfaProgram {
     private final boolean isBackward;
     private boolean hasLookarounds;
 
-    /// Whether places mean nothing: what a back reference repeats need not stand where the group
-    /// stood.
+    /// True while anchors are ignored: the text that a back reference repeats need not stand where
+    /// the group stood.
     private boolean ignoresAnchors;
 
     private final Step[] steps;
@@ -73,7 +74,7 @@ final class NfaProgram {
         return building.size() - 1;
     }
 
-    /// Answers where `re` begins if `next` follows it.
+    /// Compiles `re` to continue at `next`, and returns its first instruction.
     private int add(RegexNode re, int next) {
         return switch (re) {
             case RegexNode.One(var set) -> add(new Step.Take(set, next));

@@ -23,7 +23,7 @@ public final class Regex {
     private final int groupCount;
     private final boolean hasReferences;
 
-    /// Tells whether there is a match at all.
+    /// Tests whether there is any match.
     private final Automaton search;
 
     /// Goes backwards through the text and finds where matches begin.
@@ -66,7 +66,8 @@ public final class Regex {
         }
     }
 
-    /// Tells of texts whether they have a match. `flags` are letters as `regexp_match` takes them.
+    /// Returns a predicate that tests a text for a match. `flags` are the letters that
+    /// `regexp_match` takes.
     public static Predicate<String> finder(String pattern, String flags) {
         return of(pattern, RegexOptions.of(flags))::matches;
     }
@@ -149,8 +150,8 @@ public final class Regex {
             return false;
         }
 
-        /// Where the match and its groups begin and end, one pair each; -1 for a group that took no
-        /// part.
+        /// Returns the start and end offsets of the match and of each group; -1 for a group that
+        /// did not take part.
         int[] offsets() {
             var run = new SubExpression.Run(text, groupCount);
             if (groupCount > 0) {

@@ -3,7 +3,7 @@ package dev.mainstay.sql.function.regex;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// What is wrong with patterns, in PostgreSQL's words.
+/// The errors for invalid patterns, with PostgreSQL's messages.
 final class RegexErrors {
 
     private RegexErrors() {}

@@ -3,7 +3,7 @@ package dev.mainstay.sql.function.regex;
 import dev.mainstay.sql.function.regex.RegexNode.Edge;
 import org.jspecify.annotations.Nullable;
 
-/// What follows a backslash in an advanced expression, if it is a letter or a digit.
+/// Parses the escapes of an advanced expression: a backslash followed by a letter or a digit.
 final class RegexEscapes {
 
     private final String pattern;

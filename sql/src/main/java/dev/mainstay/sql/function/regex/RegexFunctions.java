@@ -9,8 +9,8 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Ascii;
 import org.jspecify.annotations.Nullable;
 
-/// `~` and its sisters, SIMILAR TO, and `regexp_*` that answer one value. Those that answer parts
-/// of the text are in [MatchFunctions].
+/// The `~` operators, SIMILAR TO, and the `regexp_*` functions that return one value. The functions
+/// that return substrings are in [MatchFunctions].
 public final class RegexFunctions {
 
     private static final RegexOptions ANY_CASE = RegexOptions.DEFAULT.with('i');

@@ -5,7 +5,7 @@ import java.util.List;
 /// A regular expression as a tree.
 sealed interface RegexNode {
 
-    /// Which of several possible ends a part prefers.
+    /// Whether a part prefers the longest or the shortest match.
     enum Preference {
         NONE,
         LONGER,
@@ -15,7 +15,7 @@ sealed interface RegexNode {
     /// One character out of a set.
     record One(CharSet set) implements RegexNode {}
 
-    /// One behind the other; none is the empty text.
+    /// A concatenation. Without parts it matches the empty text.
     record Sequence(List<RegexNode> parts) implements RegexNode {}
 
     /// Two or more alternatives.
@@ -30,10 +30,10 @@ sealed interface RegexNode {
     /// What a group matched before, again. `part` is that group's expression.
     record BackReference(int number, RegexNode part) implements RegexNode {}
 
-    /// A place between two characters.
+    /// A zero-width assertion about the position between two characters.
     record Anchor(Edge edge) implements RegexNode {}
 
-    /// `(?=…)` and its three sisters: a place before, or behind, what `part` matches, or not.
+    /// A lookahead such as `(?=…)` or a lookbehind, positive or negative.
     record Lookaround(RegexNode part, boolean isBehind, boolean isNegative) implements RegexNode {}
 
     int UNLIMITED = Integer.MAX_VALUE;
@@ -77,7 +77,8 @@ sealed interface RegexNode {
         }
     }
 
-    /// Whether it holds a group or a back reference: then a match must be taken apart.
+    /// Returns true if the node contains a group or a back reference, so that a match must be
+    /// dissected.
     default boolean hasParts() {
         return switch (this) {
             case One _, Anchor _, Lookaround _ -> false;

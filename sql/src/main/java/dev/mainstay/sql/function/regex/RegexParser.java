@@ -247,7 +247,7 @@ final class RegexParser {
     private RegexNode parenthesis() {
         if (options.dialect() == 'a' && skip("?")) {
             if (skip(":")) {
-                // A part of its own, so that even a place in there may be repeated.
+                // Wrapped in a sequence, so that even an anchor inside may be repeated.
                 return new RegexNode.Sequence(List.of(closed(alternatives(false))));
             }
             boolean isBehind = skip("<");

@@ -4,8 +4,8 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
-/// Patterns of SIMILAR TO, made regular expressions. With two separators such as `#"` the text
-/// between them becomes the group that SUBSTRING answers.
+/// Translates SIMILAR TO patterns to regular expressions. The text between two separators such as
+/// `#"` becomes the group that SUBSTRING returns.
 final class SimilarTo {
 
     private static final int NO_ESCAPE = -1;

@@ -6,11 +6,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// A part of an expression that takes its stretch of a match apart, to learn what its groups
-/// matched. That the part matches the stretch is known before; only back references can deny it.
+/// A part of an expression that dissects its span of a match to find what its groups matched. The
+/// span is already known to match; only a back reference can still reject it.
 sealed interface SubExpression {
 
-    /// Whether it can be done; sets the groups of `run`.
+    /// Dissects a span and sets the groups of `run`. Returns false if that is impossible.
     boolean split(Run run, int start, int end);
 
     /// The numbers of the groups inside.
@@ -158,10 +158,10 @@ sealed interface SubExpression {
         }
     }
 
-    /// A part again and again; its groups tell of the last time.
+    /// A repetition, whose groups report the last iteration.
     ///
-    /// @param once where one time may end
-    /// @param rest where the rest may begin, seen from its end
+    /// @param once finds where one iteration may end
+    /// @param rest finds, from the end, where the remaining iterations may begin
     record Repeat(
             SubExpression part,
             int min,

@@ -100,7 +100,8 @@ record SubExpressionBuilder(boolean isAnyCase) {
                 piece.groups());
     }
 
-    /// Whether matches must be taken apart to know that they are some.
+    /// Returns true if the expression has back references, so that a match must be dissected to be
+    /// confirmed.
     static boolean hasReferences(RegexNode re) {
         return switch (re) {
             case RegexNode.One _, RegexNode.Anchor _, RegexNode.Lookaround _ -> false;

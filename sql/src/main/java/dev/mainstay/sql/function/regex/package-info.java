@@ -1,10 +1,10 @@
-/// PostgreSQL's regular expressions, and the functions over them.
+/// PostgreSQL's regular expressions and their SQL functions. Start at [Regex].
 ///
-/// A pattern is read to a tree ([RegexParser], [RegexNode]). Automata made from it ([NfaProgram],
-/// [Automaton]) find where a match begins and ends, in time proportional to the text, whatever the
-/// pattern. Only if someone asks for the parts in parentheses the match is taken apart
-/// ([SubExpression]), by PostgreSQL's rules for longest and shortest parts. Back references are the
-/// exception: they can take long, so their steps are counted.
+/// [RegexParser] parses a pattern into a tree of [RegexNode]s. Automata built from the tree
+/// ([NfaProgram], [Automaton]) find where a match begins and ends, in time linear in the text for
+/// any pattern. Only if the caller needs the groups does [SubExpression] dissect the match, by
+/// PostgreSQL's rules for longest and shortest parts. Back references are the exception: they can
+/// take long, so their steps are limited.
 @NullMarked
 package dev.mainstay.sql.function.regex;
 

@@ -17,7 +17,7 @@ import dev.mainstay.sql.type.Types;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// Who and where the session is, its settings, and what it may do to others.
+/// Functions for the session's identity and settings, and for signalling other sessions.
 public final class SessionFunctions {
 
     private static final double MILLIS = 1_000;

@@ -98,7 +98,7 @@ public final class Charsets {
     private static String decode(Bytes value, String encoding, String role) {
         var charset = get(encoding, role);
         if (charset.equals(StandardCharsets.UTF_8)) {
-            // This one complains in PostgreSQL's words.
+            // The codec reports invalid bytes with PostgreSQL's message.
             return (String) Types.get(Oids.TEXT).codec().decode(value.bytes(), -1);
         }
         try {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Values joined to one text, and a text taken apart.
+/// Functions that join values into one text, and that split a text.
 public final class ConcatFunctions {
 
     /// What a short text costs in a list, at least.

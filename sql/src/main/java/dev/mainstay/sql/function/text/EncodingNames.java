@@ -7,7 +7,7 @@ import dev.mainstay.sql.function.Builtins;
 import java.util.List;
 import java.util.Locale;
 
-/// PostgreSQL's numbers for encodings, which catalogs hold and clients ask for.
+/// PostgreSQL's encoding ids, which appear in the catalogs and which clients ask for.
 final class EncodingNames {
 
     private static final List<String> NAMES =

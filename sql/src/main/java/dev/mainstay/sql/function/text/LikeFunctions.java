@@ -41,7 +41,8 @@ public final class LikeFunctions {
         return isLike(CaseFunctions.lower(text), CaseFunctions.lower(pattern));
     }
 
-    /// Goes back to the last `%` only: what an earlier one could take, the last can take as well.
+    /// Matches a pattern. It backtracks only to the last `%`, which can absorb whatever an earlier
+    /// one could.
     public static boolean isLike(String text, String pattern) {
         int t = 0;
         int p = 0;

@@ -9,7 +9,7 @@ import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Texts;
 import java.util.Arrays;
 
-/// What is added to the ends of a text, and what is taken from them.
+/// Functions that pad and trim text.
 public final class PaddingFunctions {
 
     private PaddingFunctions() {}

@@ -8,7 +8,7 @@ import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Texts as parts of a statement.
+/// Functions that quote text for use in a statement.
 public final class QuoteFunctions {
 
     private QuoteFunctions() {}

@@ -4,7 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.ValueLimit;
 
-/// What functions over text complain about.
+/// The errors of the text functions.
 final class TextErrors {
 
     /// PostgreSQL's limit of one value.
@@ -24,7 +24,7 @@ final class TextErrors {
         return new SqlException(SqlState.SUBSTRING_ERROR, "negative substring length not allowed");
     }
 
-    /// Before memory is taken for a result of so many bytes.
+    /// Call before allocating a result of this many bytes. Throws if it is too large.
     static void checkSize(long bytes) {
         if (bytes > MAX_BYTES) {
             throw limit("requested length too large");

@@ -116,7 +116,7 @@ public final class TextFunctions {
         }
         long longest = text.length() / from.length() * (long) (to.length() - from.length());
         if (longest > text.length()) {
-            // It may grow a lot, so it is worth to count.
+            // The result may be much longer, so the matches are counted first.
             int count = 0;
             for (int at = text.indexOf(from); at >= 0; count++) {
                 at = text.indexOf(from, at + from.length());
@@ -126,7 +126,8 @@ public final class TextFunctions {
         return text.replace(from, to);
     }
 
-    /// Each character of `from` becomes the one at its place in `to`, or goes.
+    /// Replaces each character of `from` with the one at the same index in `to`, or removes it if
+    /// `to` is shorter.
     private static String translate(String text, String from, String to) {
         var result = new StringBuilder(text.length());
         ValueLimit.check((long) from.length() + to.length());

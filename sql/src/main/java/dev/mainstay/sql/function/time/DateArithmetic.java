@@ -108,8 +108,8 @@ final class DateArithmetic {
         return add(timestamp, new Interval(-span.months(), -span.days(), -span.micros()), zone);
     }
 
-    /// Adds months first, then days, then the time. With a zone months and days move its clocks;
-    /// the time is absolute.
+    /// Adds the months, then the days, then the time. With a zone, months and days are added in
+    /// local time; the time part is absolute.
     static long add(long timestamp, Interval span, @Nullable Zone zone) {
         if (!Timestamps.isFinite(timestamp)) {
             return timestamp;
@@ -143,7 +143,7 @@ final class DateArithmetic {
         return zone == null ? local : Timestamps.fromLocal(local, zone);
     }
 
-    /// January 31st and a month is the last of February.
+    /// Clamps to the end of the month: January 31 plus one month is the last day of February.
     private static long addMonths(long timestamp, int months) {
         var parts = DateTimeParts.of(timestamp);
         long month = parts.month - 1L + months;

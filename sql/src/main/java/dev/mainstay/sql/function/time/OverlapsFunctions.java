@@ -11,8 +11,8 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import org.jspecify.annotations.Nullable;
 
-/// OVERLAPS: whether two periods have a moment in common. Each has two ends, in any order, of which
-/// one may be unknown; the later one does not belong to it.
+/// OVERLAPS: tests whether two periods share an instant. A period's two ends may be in any order,
+/// one may be null, and the later one is exclusive.
 final class OverlapsFunctions {
 
     /// A start and a length make an end.

@@ -70,7 +70,7 @@ final class TimeComparisons {
                 .two(left + "_cmp_" + right, order::compare);
     }
 
-    /// Dates go further than timestamps.
+    /// Dates have a wider range than timestamps.
     private static int compare(int date, long timestamp, @Nullable Zone zone) {
         if (Timestamps.isFiniteDate(date) && !Timestamps.hasTimestamp(date)) {
             return timestamp == Timestamps.INFINITY ? -1 : 1;

@@ -17,7 +17,7 @@ import dev.mainstay.sql.type.time.ZoneOffset;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// The present time, and dates and times made of numbers.
+/// Functions that return the current time, and that build dates and times from numbers.
 final class TimeConstructors {
 
     private static final double DAY_SECONDS = 86_400;

@@ -19,7 +19,7 @@ import dev.mainstay.sql.type.time.DateTimeParts;
 import dev.mainstay.sql.type.time.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/// EXTRACT, which answers a numeric, and `date_part`, which answers a float8.
+/// EXTRACT, which returns a numeric, and `date_part`, which returns a float8.
 final class TimeFields {
 
     private static final int MICROS = 6;
@@ -90,7 +90,7 @@ final class TimeFields {
                 : Numeric.of(calendarField(unit, parts));
     }
 
-    /// Fields that grow with time are infinite, those that come round again unknown.
+    /// For an infinite input, monotonic fields are infinite and cyclic fields are null.
     private static @Nullable Numeric infinite(Unit unit, boolean isPositive) {
         return switch (unit) {
             case YEAR, DECADE, CENTURY, MILLENNIUM, JULIAN, ISO_YEAR, EPOCH ->

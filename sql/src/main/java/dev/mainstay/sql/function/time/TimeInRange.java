@@ -19,8 +19,8 @@ import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.time.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/// What a window frame with RANGE asks: whether a value is within a distance of another. The
-/// arguments are value, base, offset, whether to subtract, and whether it must be less.
+/// The `in_range` support functions for RANGE window frames, which test whether a value is within
+/// an offset of a base. Their arguments are value, base, offset, `sub` and `less`.
 final class TimeInRange {
 
     private static final Interval ZERO = new Interval(0, 0, 0);

@@ -6,7 +6,7 @@ import dev.mainstay.sql.type.time.DateTimeKeywords;
 import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
 import java.util.Locale;
 
-/// The names of units that functions take, and what types they do not fit.
+/// Resolves the unit names that functions take, and reports units that a type does not support.
 final class TimeUnits {
 
     static final String DATE = "date";

@@ -26,7 +26,7 @@ import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// AT TIME ZONE, and what zones and abbreviations there are.
+/// AT TIME ZONE, and the lists of zones and abbreviations.
 final class TimeZoneFunctions {
 
     private static final List<PgType> NAME_COLUMNS =
@@ -60,7 +60,7 @@ final class TimeZoneFunctions {
                 .rows("pg_timezone_abbrevs", (call, _) -> abbreviations(now(call)));
     }
 
-    /// By an abbreviation first, because some zones have the names of such.
+    /// Looks a zone up, trying abbreviations first, because some zones are named like one.
     static Zone named(String name) {
         var abbreviation = Abbreviations.find(name.toLowerCase(Locale.ROOT));
         if (abbreviation != null) {

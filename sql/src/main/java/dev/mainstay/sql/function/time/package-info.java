@@ -1,4 +1,5 @@
-/// What functions and operators do with dates, times and intervals. Any thread.
+/// The functions and operators of dates, times and intervals. Start at [TimeFunctions]. They may
+/// run on any thread.
 @NullMarked
 package dev.mainstay.sql.function.time;
 

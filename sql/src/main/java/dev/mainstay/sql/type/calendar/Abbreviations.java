@@ -33,7 +33,8 @@ public final class Abbreviations {
             return zoneName == null ? null : Zones.find(zoneName);
         }
 
-        /// What it means at a moment; for all time if that never changed.
+        /// Returns the abbreviation's meaning at an instant. The span is unbounded if the meaning
+        /// never changed.
         public Zone.Span at(long unixSeconds) {
             var zone = zone();
             if (zone == null) {

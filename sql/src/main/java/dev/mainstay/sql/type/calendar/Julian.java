@@ -18,7 +18,7 @@ public final class Julian {
 
     private Julian() {}
 
-    /// Whether [#day] has an answer.
+    /// Returns true if the month is within the range of [#day].
     public static boolean isValid(int year, int month) {
         return (year > YEAR_MIN || (year == YEAR_MIN && month >= MONTH_MIN))
                 && (year < YEAR_MAX || (year == YEAR_MAX && month < MONTH_MAX));

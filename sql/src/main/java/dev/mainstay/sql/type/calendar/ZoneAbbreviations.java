@@ -3,7 +3,8 @@ package dev.mainstay.sql.type.calendar;
 import dev.mainstay.sql.error.CheckedList;
 import java.util.List;
 
-/// What a zone's offsets have been called. An offset without an entry is its own name, as `+03`.
+/// The abbreviations of a zone's offsets over time. An offset without an entry is shown as a
+/// number, such as `+03`.
 record ZoneAbbreviations(List<Entry> entries) {
 
     /// `offset` is called `name` since `from`, until an entry for the same offset follows.

@@ -32,7 +32,8 @@ public final class Zones {
                     "GMT-0", ZoneOffset.UTC,
                     "ROC", ZoneId.of("Asia/Taipei"));
 
-    /// Names that describe rules and no place: they had no mean time before there were zones.
+    /// Zones that name rules instead of a place, and so have no local mean time before their first
+    /// transition.
     private static final Set<String> PLACELESS =
             Set.of("CET", "CST6CDT", "EET", "EST5EDT", "MET", "MST7MDT", "PST8PDT", "WET");
 

@@ -3,7 +3,7 @@ package dev.mainstay.sql.type.json;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// What PostgreSQL says of texts that are no JSON.
+/// The errors for invalid JSON, with PostgreSQL's messages.
 public final class JsonErrors {
 
     private static final int EXCERPT_BYTES = 50;

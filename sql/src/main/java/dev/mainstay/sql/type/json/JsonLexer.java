@@ -4,7 +4,7 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import org.jspecify.annotations.Nullable;
 
-/// Splits a JSON text into tokens. [#start], [#end] and [#text] tell of the present one.
+/// Splits a JSON text into tokens. [#start], [#end] and [#text] describe the current token.
 final class JsonLexer {
 
     enum Token {
@@ -279,7 +279,8 @@ final class JsonLexer {
         return value;
     }
 
-    /// Answers a high surrogate that waits for its other half, or [#NONE].
+    /// Handles a Unicode escape. Returns a high surrogate that still needs its low half, or
+    /// [#NONE].
     private int unicode(int value, int high, StringBuilder out) {
         if (!isDecoding) {
             return NONE;
@@ -308,7 +309,7 @@ final class JsonLexer {
         return error("Token \"" + input.substring(start, end) + "\" is invalid.");
     }
 
-    /// The parser expected something else than the present token.
+    /// Returns the error for a current token that the parser did not expect.
     SqlException unexpected(String expected) {
         return error(
                 token == Token.END

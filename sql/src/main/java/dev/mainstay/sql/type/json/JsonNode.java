@@ -35,7 +35,7 @@ public record JsonNode(
         return JsonParser.parse(input, true, new Nodes());
     }
 
-    /// Checks a text without making anything of it.
+    /// Validates a text without building a value.
     public static void check(String input) {
         JsonParser.parse(input, false, new Nothing());
     }

@@ -5,9 +5,9 @@ import dev.mainstay.sql.type.ValueLimit;
 import dev.mainstay.sql.type.json.JsonLexer.Token;
 import java.util.List;
 
-/// Reads a JSON text and lets a [Builder] make something of it.
+/// Parses a JSON text, and passes its values to a [Builder].
 ///
-/// @param <T> what a value becomes
+/// @param <T> the type of the built values
 public final class JsonParser<T> {
 
     /// Deeper nesting is refused, so that nothing that walks a value runs out of stack.
@@ -74,7 +74,7 @@ public final class JsonParser<T> {
         };
     }
 
-    /// Goes on to the next token; answers where this one ended.
+    /// Advances to the next token, and returns the end of the current one.
     private int pass() {
         lexer.next();
         return lexer.previousEnd();

@@ -9,7 +9,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import java.util.List;
 
-/// Makes jsonb values of texts.
+/// Parses text into jsonb values.
 public final class JsonReader implements JsonParser.Builder<Json> {
 
     /// Numbers with fewer characters fit a `long`.
@@ -30,7 +30,7 @@ public final class JsonReader implements JsonParser.Builder<Json> {
         return members(keys, values);
     }
 
-    /// An object; of keys that repeat the last one counts.
+    /// Builds an object. For a duplicate key the last value wins.
     public static Json.Members members(List<String> keys, List<Json> values) {
         if (keys.isEmpty()) {
             return Json.Members.EMPTY;

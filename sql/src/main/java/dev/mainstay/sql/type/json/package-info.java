@@ -1,5 +1,5 @@
-/// JSON as text: reading it with PostgreSQL's complaints, and writing it. The value that a jsonb
-/// holds is [dev.mainstay.sql.type.Json]. Any thread.
+/// Parses JSON text, with PostgreSQL's errors, and writes it. A jsonb value is a
+/// [dev.mainstay.sql.type.Json]. Start at [JsonParser]. The code may run on any thread.
 @NullMarked
 package dev.mainstay.sql.type.json;
 

@@ -7,8 +7,8 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.type.Formats.DateOrder;
 import dev.mainstay.sql.type.calendar.Julian;
 
-/// Finds out which number of a date or a time means what. A number's place, its length and what is
-/// known already decide.
+/// Decides which field each number of a date or time is, from its position, its length and the
+/// fields that are already known.
 final class DateReader {
 
     static final int YEAR = 1;
@@ -43,7 +43,7 @@ final class DateReader {
         this.order = order;
     }
 
-    /// Reads `2024-01-31` or `31-jan-2024`; answers what it found.
+    /// Reads `2024-01-31` or `31-jan-2024`, and returns the fields that it found.
     int date(String text, int known) {
         var pieces = pieces(text);
         int found = 0;

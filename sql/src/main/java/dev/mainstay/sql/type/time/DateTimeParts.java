@@ -2,7 +2,7 @@ package dev.mainstay.sql.type.time;
 
 import dev.mainstay.sql.type.calendar.Julian;
 
-/// A moment taken apart, or one being put together. Year 0 is 1 BC.
+/// The broken-down fields of a date and time, like C's `struct tm`. Year 0 is 1 BC.
 public final class DateTimeParts {
 
     public int year;

@@ -14,8 +14,8 @@ import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
 import dev.mainstay.sql.type.time.DateTimeTokens.Kind;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a date, a time or both from a text, in any order and notation that is not ambiguous. One
-/// object a text.
+/// Parses a date, a time or both, in any unambiguous order and notation. Each text needs a new
+/// instance.
 final class DateTimeReader {
 
     private static final int NOON = 12;

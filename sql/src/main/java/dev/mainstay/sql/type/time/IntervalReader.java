@@ -18,7 +18,7 @@ final class IntervalReader {
     private final IntervalSum sum = new IntervalSum();
     private final Set<Unit> known = EnumSet.noneOf(Unit.class);
 
-    /// What the number to the left is; NONE if nothing says so.
+    /// The unit of the number to the left; NONE if no unit has been read.
     private Unit unit = Unit.NONE;
 
     private boolean isAgo;

@@ -5,8 +5,8 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
 
-/// An interval being added up. A fraction of a unit goes into the smaller ones; a month has 30 days
-/// then, a day 24 hours.
+/// Accumulates the fields of an interval. A fraction of a unit spills into smaller units, counting
+/// 30 days per month and 24 hours per day.
 final class IntervalSum {
 
     private static final int MONTHS = 12;

@@ -6,7 +6,7 @@ import static dev.mainstay.sql.type.time.DateTimeWriter.two;
 import dev.mainstay.sql.type.Formats.IntervalStyle;
 import dev.mainstay.sql.type.Interval;
 
-/// Writes intervals in the notations of `IntervalStyle`. One object a value.
+/// Writes intervals in the formats of `IntervalStyle`. Each value needs a new instance.
 final class IntervalWriter {
 
     private final StringBuilder out = new StringBuilder(32);

@@ -85,17 +85,17 @@ public final class Timestamps {
         return Math.floorDiv(timestamp, SECOND) - UNIX_EPOCH_SECONDS;
     }
 
-    /// A timestamptz as the zone's clocks show it; finite.
+    /// Converts a finite timestamptz to the zone's local time.
     public static long toLocal(long timestamp, Zone zone) {
         return timestamp + span(zone, timestamp).offset() * SECOND;
     }
 
-    /// What the zone's clocks show, as a timestamptz that may be out of range; finite.
+    /// Converts a finite local time to a timestamptz, without a range check.
     public static long fromLocalUnchecked(long local, Zone zone) {
         return local - zone.atLocal(unixSeconds(local)).offset() * SECOND;
     }
 
-    /// What the zone's clocks show, as a timestamptz; finite. Throws 22008 out of range.
+    /// Converts a finite local time to a timestamptz. Throws 22008 if it is out of range.
     public static long fromLocal(long local, Zone zone) {
         long timestamp = fromLocalUnchecked(local, zone);
         if (!isValid(timestamp)) {

@@ -1,5 +1,6 @@
-/// Dates, times and intervals as PostgreSQL computes, reads and writes them. No session: what the
-/// outcome depends on comes as [dev.mainstay.sql.type.Formats]. Any thread.
+/// Parses, prints and computes dates, times and intervals as PostgreSQL does. Start at
+/// [TimeCodecs]. The package uses no session: settings arrive as [dev.mainstay.sql.type.Formats].
+/// The code may run on any thread.
 @NullMarked
 package dev.mainstay.sql.type.time;
 

@@ -11,8 +11,8 @@ import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.time.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/// The order of moments of different types. Those with an offset and those without one compare only
-/// where the session's time zone may be used.
+/// Compares date and time items of different types. Items with and without an offset are comparable
+/// only if the session's time zone may be used.
 final class DateTimeOrder {
 
     private DateTimeOrder() {}

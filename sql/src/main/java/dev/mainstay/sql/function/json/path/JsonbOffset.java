@@ -6,8 +6,8 @@ import dev.mainstay.sql.type.NumericCodec;
 import dev.mainstay.sql.type.Texts;
 import java.nio.ByteBuffer;
 
-/// Where an object lies in the bytes that PostgreSQL would store for a jsonb: `keyvalue()` tells
-/// objects apart by that number.
+/// Computes the offset of an object in PostgreSQL's storage format of a jsonb. `keyvalue()` uses it
+/// as the object's id.
 final class JsonbOffset {
 
     private static final int ENTRY = 4;

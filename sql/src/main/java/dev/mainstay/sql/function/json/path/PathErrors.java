@@ -3,8 +3,8 @@ package dev.mainstay.sql.function.json.path;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// Why a value does not fit a path. Such errors are no errors inside of filters, nor where the
-/// caller wants silence.
+/// The errors for a value that does not match a path. They are suppressed inside filters, and if
+/// the caller asks for silence.
 final class PathErrors {
 
     private PathErrors() {}

@@ -13,13 +13,13 @@ import java.math.RoundingMode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a path over a value. Items go to a [Sink] as they are found, so that a question for
-/// existence ends with the first.
+/// One evaluation of a path over a value. Items go to a [Sink] as they are found, so an existence
+/// test stops at the first.
 final class PathExecution {
 
     private record Base(Json value, long number) {}
 
-    /// Takes an item; answers whether it wants more.
+    /// Receives an item, and returns true to ask for more.
     @FunctionalInterface
     interface Sink {
         boolean add(PathItem item);
@@ -72,7 +72,8 @@ final class PathExecution {
         return exists(node, root);
     }
 
-    /// Whether there is any item. Strict mode looks at all of them, since an error may come late.
+    /// Returns true if the path yields any item. Strict mode evaluates all items, because a later
+    /// one may raise an error.
     boolean exists(Node node, PathItem context) {
         if (!isLax) {
             return !collect(node, context, false).isEmpty();
@@ -84,7 +85,7 @@ final class PathExecution {
         return !eval(node, context, _ -> false);
     }
 
-    /// Answers whether the sink wants more.
+    /// Evaluates a node. Returns true if the sink wants more items.
     boolean eval(Node node, PathItem context, Sink sink) {
         return switch (node) {
             case Literal literal -> sink.add(PathItem.of(literal.value()));
@@ -126,7 +127,7 @@ final class PathExecution {
         return inside(members, ++lastBase, PathItem.of(members), sink);
     }
 
-    /// The number by which `keyvalue()` tells objects apart.
+    /// Returns the id that `keyvalue()` reports for an object.
     long numberOf(Json.Members members) {
         return base.number * BASE_DISTANCE + JsonbOffset.of(members, base.value);
     }

@@ -17,10 +17,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// `jsonb_path_query` and its like, and the operators `@?` and `@@`.
+/// `jsonb_path_query` and related functions, and the operators `@?` and `@@`.
 public final class PathFunctions {
 
-    /// A question: its arguments are value, path, variables, and whether errors are silent.
+    /// The arguments of one call: the value, the path, the variables, and whether errors are
+    /// suppressed.
     private record PathCall(
             CallSite call,
             Json value,
@@ -39,7 +40,7 @@ public final class PathFunctions {
                     usesZone);
         }
 
-        /// Also a silent question must have them right.
+        /// Invalid variables are an error even in a silent call.
         private static Json.@Nullable Members variables(@Nullable Object given) {
             if (given != null && !(given instanceof Json.Members)) {
                 throw new SqlException(
@@ -146,7 +147,7 @@ public final class PathFunctions {
         return null;
     }
 
-    /// Moments become texts, with the offset that they were written with.
+    /// Converts an item to JSON. Dates and times become strings with their original offset.
     private static Json json(PathItem item) {
         return switch (item) {
             case PathItem.Value(var json) -> json;

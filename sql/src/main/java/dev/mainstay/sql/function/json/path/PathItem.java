@@ -4,7 +4,8 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.function.format.StandardDateTime;
 import dev.mainstay.sql.type.Json;
 
-/// What a path gives: a JSON value, or a moment that `datetime()` made and JSON has no type for.
+/// An item that a path yields: a JSON value, or a date or time from `datetime()`, for which JSON
+/// has no type.
 sealed interface PathItem {
 
     record Value(Json json) implements PathItem {}

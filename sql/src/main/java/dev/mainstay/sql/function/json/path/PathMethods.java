@@ -20,7 +20,7 @@ import java.util.Locale;
 /// The methods of path items, as `.size()`.
 final class PathMethods {
 
-    /// What `datetime()` tries.
+    /// The templates that `datetime()` tries when it is given none.
     private static final List<String> TEMPLATES = templates();
 
     private final PathExecution run;

@@ -86,8 +86,8 @@ final class PathPredicates {
         };
     }
 
-    /// Whether an error is about the data: the others, as that of a missing variable, are errors
-    /// everywhere.
+    /// Returns true for errors about the data, which can be suppressed. Others, such as a missing
+    /// variable, are always raised.
     static boolean isSoft(SqlException e) {
         return switch (e.state()) {
             case UNDEFINED_OBJECT,

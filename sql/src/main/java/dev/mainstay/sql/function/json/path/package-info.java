@@ -1,4 +1,4 @@
-/// What a jsonpath finds in a jsonb. Any thread.
+/// Evaluates a jsonpath over a jsonb value, on any thread. Start at [PathFunctions].
 @NullMarked
 package dev.mainstay.sql.function.json.path;
 

@@ -74,7 +74,7 @@ public record JsonPath(boolean isLax, Node root) {
     /// @param flags letters of XQuery
     public record LikeRegex(Node argument, String pattern, String flags) implements Node {}
 
-    /// What leads from an item to others.
+    /// An accessor, filter or method, which maps an item to other items.
     public sealed interface Step {}
 
     public record Key(String name) implements Step {}

@@ -6,7 +6,7 @@ import dev.mainstay.sql.error.SqlState;
 import java.util.Locale;
 import java.util.Map;
 
-/// Splits a jsonpath into tokens. [#kind], [#text] tell of the present one.
+/// Splits a jsonpath into tokens. [#kind] and [#text] describe the current token.
 final class PathLexer {
 
     enum Kind {

@@ -1,5 +1,5 @@
-/// SQL/JSON paths: their syntax tree, reading and writing them. What they find in a value is the
-/// business of `sql.function.json.path`. Any thread.
+/// The syntax tree of SQL/JSON paths ([JsonPath]), with its parser and writer.
+/// `sql.function.json.path` evaluates paths. The code may run on any thread.
 @NullMarked
 package dev.mainstay.sql.type.json.path;
 
