@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.time.zone.ZoneRules;
 import java.util.Arrays;
 
-/// A zone's rules as the Java runtime knows them, with the past laid out for fast search.
+/// A zone's rules from the JDK, with the past transitions laid out for fast search.
 final class JdkZoneRules implements Zone.Rules {
 
     private final ZoneRules rules;

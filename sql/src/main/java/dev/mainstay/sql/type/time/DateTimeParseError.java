@@ -4,8 +4,8 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.io.Serial;
 
-/// Why a text is no date, time or interval. Stays inside this package: whoever knows the text and
-/// the type makes it an [SqlException].
+/// Signals that a text is not a valid date, time or interval. It stays inside this package: the
+/// caller, which knows the text and the type, converts it to an [SqlException].
 final class DateTimeParseError extends RuntimeException {
 
     @Serial private static final long serialVersionUID = 1;
