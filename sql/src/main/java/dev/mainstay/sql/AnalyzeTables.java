@@ -32,7 +32,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/// ANALYZE, and VACUUM, which has nothing else to do here: old versions go by themselves.
+/// Executes ANALYZE and VACUUM. VACUUM only checks, locks and counts, since the store removes old
+/// versions by itself.
 final class AnalyzeTables {
 
     private static final Plan.Cost NO_COST = new Plan.Cost(0, 0, 0, 0);
@@ -58,7 +59,7 @@ final class AnalyzeTables {
                                 && !OFF.contains(String.valueOf(option.text())));
     }
 
-    /// Removes the tables that SKIP_LOCKED passes by.
+    /// Locks the tables, and removes from the list those that SKIP_LOCKED skips.
     private void lock(List<Relation> tables, VacuumStmt statement) {
         var locked =
                 Set.copyOf(
@@ -81,7 +82,7 @@ final class AnalyzeTables {
         tables.retainAll(locked);
     }
 
-    /// @param find a relation by its name
+    /// @param find resolves a relation's name
     void run(VacuumStmt statement, Function<VacuumRelation, Relation> find) {
         boolean isWanted = !statement.isVacuumcmd() || isOn(statement, "analyze");
         var what = statement.isVacuumcmd() ? "vacuum" : "analyze";
@@ -116,7 +117,7 @@ final class AnalyzeTables {
         if (statement.isVacuumcmd()) {
             tables.forEach(table -> activity.note(table.oid(), Event.VACUUM));
         }
-        // A materialized view without data cannot be read, and has nothing to tell.
+        // An unpopulated materialized view cannot be read.
         tables.removeIf(table -> !table.isPopulated());
         if (isWanted) {
             var transaction = work.transaction();
@@ -132,7 +133,8 @@ final class AnalyzeTables {
                 } catch (CatalogChangedException _) {
                     // Another session has stored newer statistics since this snapshot.
                 }
-                // The scans of ANALYZE are no sign that an index is missing.
+                // ANALYZE's own scans must not count as sequential scans, which hint at a missing
+                // index.
                 own.forEach((kind, count) ->
                         activity.count(
                                 table.oid(), kind, count - activity.count(table.oid(), kind)));
@@ -174,7 +176,7 @@ final class AnalyzeTables {
                             .oid(Oids.REGCLASS, text + IdentifierQuoting.quote(name.relname()));
             return work.env().catalog().tableOfIndex((int) oid) != null;
         } catch (SqlException _) {
-            // The search for a table says what is wrong with the name.
+            // The table lookup that follows reports what is wrong with the name.
             return false;
         }
     }

@@ -20,15 +20,15 @@ import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Writes given rows into a table, with all that an INSERT does for them: defaults, generated
-/// columns, domains, constraints.
+/// Inserts the rows of COPY FROM into a table, with everything that INSERT does: defaults,
+/// generated columns, domains and constraints.
 final class BulkLoad implements Rows {
 
     private static final Plan.Cost COST = new Plan.Cost(0, 0, 0, 0);
 
     private final Rows given;
 
-    /// For each attribute, from the given row; null for one that is dropped or generated.
+    /// Computes each attribute from the input row; null for a dropped or generated column.
     private final @Nullable Evaluator[] values;
 
     private final Evaluator where;
@@ -41,7 +41,7 @@ final class BulkLoad implements Rows {
         this.row = new @Nullable Object[values.length];
     }
 
-    /// See [dev.mainstay.sql.session.Engine#load]; the execution is closed by its owner.
+    /// See [dev.mainstay.sql.session.Engine#load]. The caller closes the execution.
     static long load(
             Relation table,
             List<Integer> columns,
@@ -109,7 +109,8 @@ final class BulkLoad implements Rows {
         return values;
     }
 
-    /// A given value; domains look at it first.
+    /// Returns the expression for an input value, with a check of the column's domain if it has
+    /// one.
     private static Expr given(int place, Relation.Column column, Execution execution) {
         var type = execution.type(column.type());
         if (type.kind() != TypeKind.DOMAIN) {

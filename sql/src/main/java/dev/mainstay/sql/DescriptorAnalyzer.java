@@ -18,8 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The SQL in descriptors, analyzed: defaults, checks, what indexes compute. Belongs to one
-/// session.
+/// Analyzes the SQL text stored in catalog descriptors: defaults, checks, index expressions and
+/// trigger conditions. One instance per session.
 final class DescriptorAnalyzer implements TableRules, DomainConstraints {
 
     private final Env env;

@@ -26,8 +26,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Shows users the SQL of descriptors, with names as their search path needs them. Belongs to one
-/// session.
+/// Formats the SQL text stored in catalog descriptors for users, with names qualified as their
+/// search path requires. One instance per session.
 final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
 
     private static final String RETURN = "RETURN ";
@@ -87,7 +87,8 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
         }
     }
 
-    /// Only a check of a domain may name something, VALUE, that is no column of the relation.
+    /// Formats the check of a domain, the only expression that can name something (VALUE) other
+    /// than a column.
     private String domainCheck(String sql, boolean isPretty) {
         for (var object : env.catalog().objects()) {
             if (object instanceof UserType domain) {

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 /// it. Runs on the leader, once every member reads the new keys.
 public final class IndexUpgrade {
 
-    /// The classes of errors that a later try may not meet.
+    /// The classes of errors that a retry may not meet again.
     private static final Set<String> TRANSIENT = Set.of("08", "25", "40", "53", "55", "57", "72");
 
     /// The short lock timeout keeps clients from queueing behind a REINDEX that waits.
@@ -48,7 +48,7 @@ public final class IndexUpgrade {
         this.client = client;
     }
 
-    /// Whether [#run] has work. One thread.
+    /// Whether [#run] has work to do. Not thread-safe.
     public boolean isNeeded() {
         var catalog = sessions.look();
         if (catalog.epoch() != cleanEpoch && outdated(catalog).isEmpty()) {
@@ -65,7 +65,7 @@ public final class IndexUpgrade {
                 .toList();
     }
 
-    /// Tries each index once, and reports a sentence about each.
+    /// Tries each outdated index once, and reports one sentence about each.
     public void run(Consumer<String> report) {
         var catalog = sessions.look();
         for (var index : outdated(catalog)) {

@@ -8,23 +8,24 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Plans by the text that they were made for, as long as the catalog stays. Any thread.
+/// Caches plans by statement text for as long as the catalog is unchanged. Thread-safe.
 final class PlanCache {
 
     private static final long BYTES_KEPT = 48 << 20;
 
-    /// Measuring a plan would add much to the time of planning that allocates less than this.
+    /// A plan is measured only if planning allocated more than this; below it, measuring would add
+    /// too much time.
     private static final long MEASURED_BYTES_MIN = 128 << 10;
 
     private static final int KEPT_LENGTH_MAX = 10_000;
 
-    /// Literals that mean another time with each statement.
+    /// Literals that mean a different time in each statement.
     private static final List<String> MOMENTS = List.of("now", "today", "tomorrow", "yesterday");
 
-    /// All that a plan depends on, but for the catalog's contents.
+    /// Everything that a plan depends on, except for the catalog's contents.
     ///
-    /// @param formats how literals were read
-    /// @param planner settings that choose between plans, as text
+    /// @param formats the settings under which literals were parsed
+    /// @param planner the planner settings, as text
     record PlanKey(
             String text,
             int from,
@@ -35,7 +36,7 @@ final class PlanCache {
 
     private final BoundedCache<PlanKey, PlannedStatement> plans = new BoundedCache<>(BYTES_KEPT);
 
-    /// Null for a statement whose plan is not worth keeping, or must not be kept.
+    /// Returns the cache key, or null if the plan must not be cached or is not worth it.
     static @Nullable PlanKey key(StatementSource source, List<Integer> types, Work work) {
         if (source.text().length() > KEPT_LENGTH_MAX || meansMoment(source.text())) {
             return null;
@@ -49,7 +50,7 @@ final class PlanCache {
                 work.settings().limits().planner());
     }
 
-    /// Whether the text may have a literal such as `'now'`; a call of `now()` is none.
+    /// Whether the text may contain a literal such as `'now'`. A call of `now()` does not count.
     private static boolean meansMoment(String text) {
         if (text.indexOf('\'') < 0) {
             return false;
@@ -71,7 +72,7 @@ final class PlanCache {
         return found == null || found.catalogEpoch() != epoch || found.isOutdated() ? null : found;
     }
 
-    /// @param allocated while it was planned: more than the plan takes
+    /// @param allocated the bytes allocated during planning, an upper bound of the plan's size
     void keep(PlanKey key, PlannedStatement planned, long allocated) {
         if (allocated > 0 && allocated < MEASURED_BYTES_MIN) {
             plans.put(key, planned, allocated + 2L * key.text().length());

@@ -12,12 +12,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A statement that is analyzed and planned.
+/// An analyzed and planned statement, like PostgreSQL's `PlannedStmt`.
 ///
-/// @param failure why there is no real plan: told to whoever runs it
-/// @param accesses what whoever runs it must be allowed to
-/// @param schemas those that it names, which whoever runs it must be allowed to use
-/// @param made when, by `System.nanoTime`
+/// @param failure the error that planning raised, to be thrown at Bind or execution; there is no
+///   real plan then
+/// @param accesses the table accesses whose privileges are checked at each execution
+/// @param schemas the schemas that it names, on which the user needs USAGE
+/// @param made when it was planned, by `System.nanoTime`
 record PlannedStatement(
         Plan.Statement plan,
         @Nullable SqlException failure,
@@ -54,7 +55,8 @@ record PlannedStatement(
                 0);
     }
 
-    /// Reading one row by its key is right for a table of any size.
+    /// A plan expires after a minute, unless it reads one row by key, which suits a table of any
+    /// size.
     @Override
     public boolean isOutdated() {
         return failure == null
@@ -79,7 +81,7 @@ record PlannedStatement(
         }
     }
 
-    /// The steps that write rows.
+    /// Returns the plan steps that write rows.
     List<Plan.Modify> writing() {
         if (plan.subPlans().isEmpty()) {
             return plan.root() instanceof Plan.Modify modify ? List.of(modify) : List.of();

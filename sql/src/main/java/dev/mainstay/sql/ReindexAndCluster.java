@@ -22,9 +22,9 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// REINDEX and CLUSTER check that the objects exist and belong to the user, and take PostgreSQL's
-/// locks. The store looks after itself, so only indexes that call a user's function are built
-/// again.
+/// Executes REINDEX and CLUSTER, which check that the objects exist and belong to the user, and
+/// take PostgreSQL's locks. The store compacts itself, so only the indexes that `ddl.Reindex`
+/// selects are rebuilt.
 final class ReindexAndCluster {
 
     private final CatalogView catalog;
@@ -42,9 +42,9 @@ final class ReindexAndCluster {
         return rights != null && rights.hasPrivilegesOf(owner);
     }
 
-    /// Locks one table until the transaction ends. Several tables are only waited for in turn,
-    /// since PostgreSQL gives each a transaction of its own. Answers the tables that could be
-    /// locked.
+    /// Locks tables and returns those that could be locked. A single table stays locked until the
+    /// transaction ends. Several tables are only waited for in turn, since PostgreSQL gives each a
+    /// transaction of its own.
     List<Relation> lock(Collection<Relation> tables, int mode, Wait wait) {
         var locked = new ArrayList<Relation>();
         for (var table : tables.stream().sorted(Comparator.comparingInt(Relation::oid)).toList()) {
@@ -59,7 +59,9 @@ final class ReindexAndCluster {
         return locked;
     }
 
-    /// @param schema 0 for all
+    /// Returns the permanent user tables that have indexes.
+    ///
+    /// @param schema 0 for all schemas
     private List<Relation> indexed(int schema) {
         return catalog.relations().stream()
                 .filter(table -> Integer.compareUnsigned(table.oid(), CatalogKeys.FIRST_OID) >= 0)
@@ -116,7 +118,7 @@ final class ReindexAndCluster {
         }
     }
 
-    /// The table, or that of the index.
+    /// Resolves a table, or the table of an index, and checks that the user owns it.
     private Relation check(RangeVar name, boolean isIndex) {
         var schema = name.schemaname();
         var namespace = schema == null ? null : catalog.namespace(schema);

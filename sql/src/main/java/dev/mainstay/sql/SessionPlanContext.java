@@ -14,7 +14,7 @@ import dev.mainstay.sql.plan.Statistics;
 import dev.mainstay.sql.query.Expr;
 import org.jspecify.annotations.Nullable;
 
-/// What the planner learns of the session for which it plans.
+/// Gives the planner a session's catalog, statistics and settings, and folds constants for it.
 final class SessionPlanContext implements PlanContext {
 
     private static final @Nullable Object[] NO_ARGUMENTS = {};

@@ -64,14 +64,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The engine of one node: parser, analyzer, planner and executor in a row. What it has made of a
-/// text is kept for whoever sends the same one. Any thread.
+/// The SQL engine of one node: it connects parser, analyzer, planner, executor and DDL. Parse trees
+/// and plans are cached by statement text for all sessions. Thread-safe.
 public final class SqlEngine implements Engine {
 
     private static final double MILLI = 1e6;
     private static final long TEXT_BYTES_KEPT = 32 << 20;
 
-    /// The most that the syntax tree takes for one character of its text.
+    /// The most bytes of syntax tree per character of text.
     private static final long TREE_BYTES = 64;
 
     /// Longer texts are rarely sent twice, and would fill the heap.
@@ -101,7 +101,7 @@ public final class SqlEngine implements Engine {
         return CatalogRepair.run(database, catalog);
     }
 
-    /// Counts a sequence for another node that asks; see [SequenceAllocator#answer].
+    /// Serves another node's sequence request; see [SequenceAllocator#answer].
     public byte[] count(byte[] question) {
         return sequences.answer(question);
     }
@@ -190,7 +190,7 @@ public final class SqlEngine implements Engine {
         try {
             query = analyzer.analyze(statement);
         } catch (SqlException e) {
-            // DDL that is under way may be about to add what is missing.
+            // Waits for running DDL, which may be about to add the missing object.
             var _ = StatementLocks.forReading(named, catalog).take(work.transaction(), true);
             throw e;
         }
@@ -215,7 +215,7 @@ public final class SqlEngine implements Engine {
                     || e.state() == SqlState.ADMIN_SHUTDOWN) {
                 throw e;
             }
-            // As 1/0: PostgreSQL finds it when the statement is bound.
+            // An error such as 1/0, which PostgreSQL reports only at Bind.
             return PlannedStatement.failed(
                     query.command, e, analyzer.parameterTypes(), columns, catalog.epoch());
         }
@@ -272,7 +272,7 @@ public final class SqlEngine implements Engine {
         }
     }
 
-    /// The statement, if the session's user may run it.
+    /// Checks the current user's privileges, and returns the statement.
     private static PlannedStatement allowed(Prepared prepared, Work work) {
         var planned = (PlannedStatement) prepared;
         var user = work.env().session().backend().currentRole();
@@ -313,7 +313,8 @@ public final class SqlEngine implements Engine {
         return values;
     }
 
-    /// For what the session's user has written beside a statement's query.
+    /// Creates an analyzer for a user's expressions outside a query, such as the arguments of
+    /// EXECUTE.
     static Analyzer analyzer(Env env) {
         var catalog = env.catalog();
         return new Analyzer(
@@ -404,7 +405,7 @@ public final class SqlEngine implements Engine {
         return new StatementRows(Executor.open(plan, execution), execution);
     }
 
-    /// The query of a DDL statement, which begins again if it has waited for a table.
+    /// Runs the query inside a DDL statement. The statement restarts if it had to wait for a table.
     private Rows run(Query query, Execution execution, Work work) {
         var catalog = work.env().catalog();
         var locks = StatementLocks.of(AccessControl.accesses(query, catalog), catalog);
@@ -415,7 +416,7 @@ public final class SqlEngine implements Engine {
                 Planner.plan(query, new SessionPlanContext(work.env(), tables)), execution);
     }
 
-    /// Beside statistics there is nothing to do: the store looks after itself.
+    /// Executes VACUUM, ANALYZE, CLUSTER, REINDEX or ALTER SYSTEM.
     private void keepUp(SessionStmt statement, Work work) {
         switch (statement) {
             case SessionStmt.VacuumStmt vacuum ->

@@ -15,8 +15,8 @@ record StatementLocks(List<Lock> locks) {
 
     record Lock(int relation, int mode) {}
 
-    /// The written table comes first, as in PostgreSQL. Nobody changes the built-in relations, and
-    /// no other session uses a temporary one.
+    /// Lists the locks, with written tables first as in PostgreSQL. Built-in relations never change
+    /// and temporary ones are private, so neither is locked.
     static StatementLocks of(List<TableUse> accesses, CatalogView catalog) {
         return new StatementLocks(
                 accesses.stream()
@@ -50,9 +50,9 @@ record StatementLocks(List<Lock> locks) {
         };
     }
 
-    /// False if DDL has changed one of the tables since the snapshot.
+    /// Takes the locks. Returns false if DDL has changed one of the tables since the snapshot.
     ///
-    /// @param mayReadOld whether such a change does not matter for a table that is only read
+    /// @param mayReadOld whether to ignore such a change of a table that is only read
     boolean take(Transaction transaction, boolean mayReadOld) {
         var tables = transaction.tables();
         for (var lock : locks) {

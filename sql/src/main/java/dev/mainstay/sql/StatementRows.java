@@ -4,7 +4,7 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a statement, which take its execution with them when they are closed.
+/// The rows of a statement. Closing them also closes the statement's execution.
 record StatementRows(Rows rows, Execution execution) implements Rows {
 
     @Override

@@ -6,14 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a step really did, as EXPLAIN ANALYZE words it.
+/// Converts the statistics of an executed plan step into the figures of EXPLAIN ANALYZE.
 final class StepMeasurements {
 
     private static final double MILLI = 1e6;
 
     private StepMeasurements() {}
 
-    /// Null for a step that never ran.
+    /// Returns the figures, or null for a step that never ran.
     static @Nullable ActualFigures of(@Nullable StepStatistics actual) {
         if (actual == null || actual.loops == 0) {
             return null;

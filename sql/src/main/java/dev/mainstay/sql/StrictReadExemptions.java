@@ -19,11 +19,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the few statements that need no strict read before they begin. Each rule lists what is
-/// known to be harmless, so whatever the engine learns later is strict.
+/// known to be harmless, so features that are added later are strict by default.
 final class StrictReadExemptions {
 
-    /// They tell about the node or the session, or give up the session's locks. Clients need them
-    /// when no majority answers.
+    /// Functions that describe the node or the session, or release the session's locks. Clients
+    /// need them when no majority is reachable.
     private static final Set<String> LOCAL_FUNCTIONS =
             Set.of(
                     "pg_is_in_recovery",
@@ -46,8 +46,8 @@ final class StrictReadExemptions {
         return isPlainInsert(query, plan, catalog) ? ReadProof.AT_COMMIT : ReadProof.FIRST;
     }
 
-    /// As `SELECT 1`. The text decides, since the analyzer turns a cast to regclass into a
-    /// constant.
+    /// Whether the query is like `SELECT 1`. The syntax tree decides, since the analyzer turns a
+    /// cast to regclass into a constant.
     private static boolean isConstant(
             PreparableStmt.SelectStmt select, Query query, CatalogView catalog) {
         var expressions = new ArrayList<Expr>();
@@ -80,7 +80,7 @@ final class StrictReadExemptions {
                 || !alwaysWrites(modify)) {
             return false;
         }
-        // The query has the calls that the planner has folded.
+        // The query still has the calls that the planner has folded away.
         var expressions = new ArrayList<Expr>();
         collect(query, expressions);
         for (Plan step = modify; ; step = PlanTree.inputs(step).getFirst()) {
@@ -116,8 +116,8 @@ final class StrictReadExemptions {
         };
     }
 
-    /// Without a write there is no commit to check anything. RETURNING would show a row in the way
-    /// before the commit.
+    /// Whether the INSERT certainly writes, since without a write no commit validates anything.
+    /// With ON CONFLICT, RETURNING would reveal a conflicting row before the commit.
     private static boolean alwaysWrites(Plan.Modify modify) {
         var conflict = modify.conflict();
         return conflict == null
@@ -126,8 +126,8 @@ final class StrictReadExemptions {
                         && modify.returning().isEmpty());
     }
 
-    /// A user's function may read any table, and so may the check of a domain within any user's
-    /// type but an enum.
+    /// A user-defined function may read any table. So may the check of a domain, which any
+    /// user-defined type except an enum may contain.
     private static boolean runsNoUserCode(Expr expression, CatalogView catalog) {
         return !ExprTree.contains(
                 expression,

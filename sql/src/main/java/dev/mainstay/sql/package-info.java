@@ -1,4 +1,5 @@
-/// The SQL engine as a whole: text to parser, analyzer, planner and executor, for `sql.session`.
+/// Wires the stages of the SQL engine together for `sql.session`: parser, analyzer, planner,
+/// executor and DDL. Start at [SqlEngine]; the other classes are its adapters and caches.
 @NullMarked
 package dev.mainstay.sql;
 

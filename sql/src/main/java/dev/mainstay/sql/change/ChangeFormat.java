@@ -14,16 +14,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How a table's rows are shown to those who follow it, while its descriptor stays as it is: values
-/// as text, in the same form for every session.
+/// Formats the rows of one version of a table for `ha.changes`: values as text, in the same form
+/// for every session.
 final class ChangeFormat {
 
     final TableFilter.Name name;
 
-    /// Names of the primary key's columns.
+    /// The names of the primary key's columns.
     final PgArray key;
 
-    /// Names of all columns, and of their types.
+    /// The names of all columns, and of their types.
     final PgArray columns;
 
     final PgArray types;
@@ -63,7 +63,7 @@ final class ChangeFormat {
         return PgArray.of(Types.get(Oids.TEXT), texts);
     }
 
-    /// A row's values in the order of [#columns]; null if there is no row.
+    /// Returns a row's values in the order of [#columns], or null for no row.
     @Nullable PgArray values(Key rowKey, @Nullable Version row) {
         if (row == null) {
             return null;

@@ -16,14 +16,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// One call of `ha.changes`: whole transactions in the order of their commits, and at the end a row
-/// that says up to where. One thread.
+/// One call of `ha.changes`. Returns whole transactions in commit order, followed by a row with the
+/// LSN that was reached. Not thread-safe.
 final class ChangeReader implements Iterator<@Nullable Object> {
 
-    /// Read at once.
+    /// The size of one batch, which is read from one view.
     private static final long PIECE_BYTES = 1 << 20;
 
-    /// What a key costs that nobody wants, in bytes of such a piece.
+    /// What each key counts against a batch, even if it yields no row.
     private static final long KEY_BYTES = 20;
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -36,16 +36,17 @@ final class ChangeReader implements Iterator<@Nullable Object> {
     private final TableFilter wanted;
     private final ArrayDeque<Object> ready = new ArrayDeque<>();
 
-    /// What comes before all changes; null if nothing does, or no longer.
+    /// The existing rows, which precede all changes; null if they were not requested or are
+    /// finished.
     private @Nullable InitialSnapshot first;
 
-    /// All transactions up to this LSN were given.
+    /// All transactions up to this LSN have been returned.
     private long done;
 
-    /// Of the one after it so many keys were looked at.
+    /// The number of keys already processed in the next transaction.
     private long seen;
 
-    /// The one after it, once some of its keys were looked at.
+    /// The next transaction, once some of its keys have been processed.
     private @Nullable TransactionRows open;
 
     private long given;
@@ -65,7 +66,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
             first = new InitialSnapshot(transaction, forms(), wanted, present, done);
             return;
         }
-        // Positions are unsigned for users. None ever gets so far.
+        // LSNs are unsigned in SQL, and no real LSN reaches the sign bit.
         done = after < 0 ? Long.MAX_VALUE : after;
         try (var view = tables.database.store().open()) {
             wanted = new TableFilter(env, catalogAtBegin(view), request.tables());
@@ -119,7 +120,8 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         return !ready.isEmpty();
     }
 
-    /// Whoever waits for something new wants to hear in time also that there was only other data.
+    /// Whether to end the call. A waiting caller must get its result in time even if only other
+    /// tables have changed.
     private boolean isEnough(boolean isInTime) {
         boolean isLate = request.waitMicros() > 0 && !isInTime && given == 0;
         return open == null && first == null && (isLate || given >= request.rowsMax());
@@ -133,12 +135,12 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         return ready.remove();
     }
 
-    /// Reads a piece; whether there is nothing more now.
+    /// Reads one batch. Returns whether there is nothing more to read for now.
     private boolean read() {
         if (first != null) {
             boolean isWhole = first.give(PIECE_BYTES, this::give);
             first = isWhole ? null : first;
-            // The end of it is one of a transaction.
+            // The end of the initial snapshot is a transaction boundary.
             return isWhole;
         }
         try (var view = tables.database.store().open()) {
@@ -194,7 +196,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         ready.add(row);
     }
 
-    /// Until this node has something newer, or there is no time left.
+    /// Waits until this node has applied something newer, or the deadline passes.
     private void await() {
         var reader = Thread.currentThread();
         Feed.Listener listener = _ -> LockSupport.unpark(reader);

@@ -42,9 +42,9 @@ final class ChangeRow {
             @Nullable PgArray now) {
         return row(
                 transaction.lsn(),
-                // Rows that were there before belong to no transaction.
+                // Rows of the initial snapshot belong to no transaction.
                 transaction.revision() == 0 ? null : transaction.micros() - EPOCH_MICROS,
-                // Ids of clients that gave a key have two halves: nobody knows them as numbers.
+                // The id of a transaction with an idempotency key has 128 bits, and is no `xid8`.
                 transaction.id().high() == 0 ? transaction.id().low() : null,
                 operation,
                 table.name.schema(),
@@ -56,7 +56,7 @@ final class ChangeRow {
                 now);
     }
 
-    /// The last row: everything up to `lsn` was given.
+    /// Returns the last row, which says that everything up to `lsn` was returned.
     static PgRecord end(long lsn) {
         return row(lsn, null, null, null, null, null, null, null, null, null, null);
     }

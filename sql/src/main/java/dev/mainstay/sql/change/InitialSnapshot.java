@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What a reader gets that has nothing yet: for each table a TRUNCATE, then all rows that the
-/// present statement sees. One thread.
+/// The rows for a reader that starts without an LSN: for each table a TRUNCATE, then an INSERT for
+/// each row that the current statement sees. Not thread-safe.
 final class InitialSnapshot {
 
     private static final ChangeRows.Id NOBODY = new ChangeRows.Id(1, 0);
@@ -26,10 +26,11 @@ final class InitialSnapshot {
     private final ChangeSet moment;
     private final ArrayDeque<Relation> tables = new ArrayDeque<>();
 
-    /// Where the rows of the first table go on; null if it was not begun.
+    /// The key at which the first remaining table continues; null if that table has not been
+    /// started.
     private byte @Nullable [] next;
 
-    /// @param lsn up to which the statement sees everything
+    /// @param lsn the LSN of the statement's snapshot
     InitialSnapshot(
             Transaction transaction,
             TablesByStorage forms,
@@ -45,7 +46,7 @@ final class InitialSnapshot {
                 .forEach(tables::add);
     }
 
-    /// Gives about so many bytes more; whether that was all.
+    /// Emits about `bytesMax` more bytes of rows. Returns whether all rows are done.
     boolean give(long bytesMax, Consumer<Object> to) {
         long room = bytesMax;
         while (room > 0 && !tables.isEmpty()) {
@@ -64,7 +65,8 @@ final class InitialSnapshot {
         return tables.isEmpty();
     }
 
-    /// The cursor is closed before the client takes a row: it may never come back for more.
+    /// Emits rows of one table. The cursor is closed before the client reads a row, since the
+    /// client may never ask for more.
     private long rows(
             ChangeFormat form, byte[] from, byte[] end, long bytesMax, Consumer<Object> to) {
         long room = bytesMax;

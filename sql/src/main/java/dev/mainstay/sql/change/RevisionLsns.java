@@ -8,7 +8,8 @@ import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.function.Predicate;
 
-/// Revisions as LSNs and back, as far as the history is kept. The same on every node.
+/// Converts between revisions and LSNs within the retained history. Every node gives the same
+/// results.
 final class RevisionLsns {
 
     private RevisionLsns() {}
@@ -37,7 +38,8 @@ final class RevisionLsns {
         }
     }
 
-    /// What another node has told of may not have arrived here yet.
+    /// Opens a view that has reached a position. Catches up first if necessary, since the caller
+    /// may have learned the position from another node.
     private static ReadView reaching(Database database, String what, Predicate<Position> isEnough) {
         var view = database.store().open();
         if (!isEnough.test(view.position())) {

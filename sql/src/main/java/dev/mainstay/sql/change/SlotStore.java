@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Replication slots, which lie in the store. Whoever leads reads them there before it lets history
-/// go. Any thread.
+/// Replication slots, kept in the store. The leader reads them there before it discards history.
+/// Thread-safe.
 public final class SlotStore implements ReplicationSlots {
 
-    /// Nobody has the lock for longer than one commit takes.
+    /// The lock timeout. The lock is only held for the duration of one commit.
     private static final long LOCK_MILLIS = 10_000;
 
     private final Database database;
@@ -135,11 +135,11 @@ public final class SlotStore implements ReplicationSlots {
         });
     }
 
-    /// Gives up those that are too far behind, or were not advanced for too long, and answers their
-    /// names. For the node that leads.
+    /// Invalidates the slots that are too far behind or have been idle for too long, and returns
+    /// their names. Called on the leader.
     ///
-    /// @param bytes negative for no limit
-    /// @param idleMillis 0 for none
+    /// @param bytes the greatest lag; negative for no limit
+    /// @param idleMillis the longest idle time; 0 for no limit
     public List<String> limit(long bytes, long idleMillis) {
         try (var view = database.store().open()) {
             if (beyond(view, bytes, idleMillis).isEmpty()) {
@@ -153,7 +153,7 @@ public final class SlotStore implements ReplicationSlots {
         });
     }
 
-    /// Also those whose history had to go for want of space.
+    /// Returns the slots beyond a limit, and those whose history was discarded for lack of space.
     private static List<StoredSlot> beyond(ReadView view, long bytes, long idleMillis) {
         long lsn = view.position().lsn();
         long now = System.currentTimeMillis();
@@ -166,7 +166,8 @@ public final class SlotStore implements ReplicationSlots {
                 .toList();
     }
 
-    /// In a transaction of its own, one after the other, with the newest state.
+    /// Runs a change in a transaction of its own, on the newest state and serialized with other
+    /// slot changes.
     private <T> T change(BiFunction<Transaction, ReadView, T> work) {
         var transaction = database.begin(Isolation.READ_COMMITTED, false, LOCK_MILLIS);
         T answer;

@@ -11,15 +11,15 @@ import java.util.Objects;
 
 /// A replication slot as it is stored, under its name in [Keyspace#SLOTS].
 ///
-/// @param revision the one that is shown at `lsn`; 0 if it keeps nothing
-/// @param lsn 0 if it has never kept anything
-/// @param usedMillis when it was made or advanced last, since 1970
+/// @param revision the revision that is visible at `lsn`; 0 if the slot retains nothing
+/// @param lsn 0 if it has never retained anything
+/// @param usedMillis when it was created or last advanced, since 1970
 record StoredSlot(String name, long revision, long lsn, long usedMillis) {
 
     static final byte[] FROM = Keyspace.SLOTS.from().bytes();
     static final byte[] TO = Objects.requireNonNull(Keyspace.SLOTS.to()).bytes();
 
-    /// In the order of their names.
+    /// Returns all slots in name order.
     static List<StoredSlot> all(ReadView view) {
         var found = new ArrayList<StoredSlot>();
         try (var stored = view.records(FROM, TO, false)) {
@@ -48,7 +48,7 @@ record StoredSlot(String name, long revision, long lsn, long usedMillis) {
                 .array();
     }
 
-    /// Whether all that was committed behind its position is still there.
+    /// Whether everything committed after the slot's position is still retained.
     boolean isKept(ReadView view) {
         return revision != 0 && revision >= view.historyFloor();
     }

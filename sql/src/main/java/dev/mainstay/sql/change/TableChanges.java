@@ -8,7 +8,8 @@ import dev.mainstay.sql.txn.Database;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/// The changes of one node's tables. Any thread.
+/// The entry point of `ha.changes` on one node, with the caches that its readers share.
+/// Thread-safe.
 public final class TableChanges {
 
     final Database database;
@@ -19,7 +20,7 @@ public final class TableChanges {
         this.database = database;
     }
 
-    /// As the functions of one session read them.
+    /// Returns the service for one session.
     public ChangeHistory of(Env env) {
         return new ChangeHistory() {
             @Override

@@ -20,11 +20,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Of which tables a reader gets the changes: those of the names that it gave, whichever table has
-/// such a name at a commit, or all that it may read. One thread.
+/// Selects the tables whose changes a reader gets: those that have one of the given names at the
+/// time of a commit, or else all that the user may read. Not thread-safe.
 final class TableFilter {
 
-    /// A table as it is called at some time.
+    /// A table's name at some point in time.
     record Name(String schema, String table) {
 
         static Name of(Relation table, CatalogView catalog) {
@@ -38,7 +38,8 @@ final class TableFilter {
     private final @Nullable Set<Name> names;
     private final Map<Integer, Boolean> readable = new HashMap<>();
 
-    /// @param past the catalog where the reader begins: a table may have been dropped since
+    /// @param past the catalog at the reader's starting LSN, for tables that have been dropped
+    ///   since
     TableFilter(Env env, CatalogView past, @Nullable List<String> tables) {
         present = env.catalog();
         user = env.session().backend().currentRole();
@@ -79,12 +80,12 @@ final class TableFilter {
         return Name.of(table, catalog);
     }
 
-    /// Null for an index.
+    /// Resolves a name. Returns null for an index.
     private static @Nullable Relation find(String text, CatalogView catalog) {
         return catalog.relation((int) new RegTypeNames(catalog).oid(Oids.REGCLASS, text));
     }
 
-    /// Whether it is a table that others can see too, and not one of the catalog.
+    /// Whether changes of this relation can be read: it is a permanent user table.
     private static boolean isFollowed(Relation table) {
         return table.kind() == RelationKind.TABLE
                 && table.session() == 0
@@ -98,7 +99,8 @@ final class TableFilter {
                 && readable.computeIfAbsent(table.oid(), _ -> mayRead(table, then));
     }
 
-    /// By the rights of today, and those of its time for a table that is gone.
+    /// Checks SELECT by the current privileges, or for a dropped table by those at the time of the
+    /// change.
     private boolean mayRead(Relation table, CatalogView then) {
         var role = present.role(user);
         if (role == null || role.isSuperuser()) {

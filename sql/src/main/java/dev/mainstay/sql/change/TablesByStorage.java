@@ -12,10 +12,11 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The tables of one state of the catalog by the numbers under which their rows lie. Any thread.
+/// The tables of one catalog version, by storage number. Thread-safe.
 final class TablesByStorage {
 
-    /// An estimate of what a form and its layout take for the table, and for each column.
+    /// The estimated bytes of a [ChangeFormat] and its layout, once for the table and once per
+    /// column.
     private static final int PART_BYTES = 512;
 
     private final CatalogView catalog;
@@ -40,7 +41,7 @@ final class TablesByStorage {
                                 "tables by storage", _ -> new TablesByStorage(catalog, layouts));
     }
 
-    /// Null if no table lies there.
+    /// Returns the table with this storage number, or null.
     @Nullable Relation table(int storage) {
         return tables.get(storage);
     }

@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Makes rows of the keys that one transaction has changed. They come in the order of the keys, so
-/// what became of the tables comes before what became of their rows. One thread.
+/// Turns the keys that one transaction changed into rows of `ha.changes`. Keys come in key order,
+/// so a table's DROP or TRUNCATE precedes its row changes. Not thread-safe.
 final class TransactionRows {
 
     private static final Key NO_KEY = Key.copyOf();
@@ -35,13 +35,13 @@ final class TransactionRows {
 
     private final Set<Integer> told = new HashSet<>();
 
-    /// Storage numbers of which all rows were given at once.
+    /// The storage numbers of tables whose rows were emitted by a full scan.
     private final Set<Integer> whole = new HashSet<>();
 
-    /// Where the rows go on that are given at once; null if none are.
+    /// The key at which the current full scan continues; null if none is running.
     private @Nullable Key next;
 
-    /// What was looked up last: rows of a table come one after the other.
+    /// Caches the last lookup, since the rows of a table are adjacent.
     private int lastStorage;
 
     private @Nullable ChangeFormat lastForm;
@@ -65,7 +65,7 @@ final class TransactionRows {
                         ? changes.catalogs.at(view, first.revision() - 1, present)
                         : then;
         forms = TablesByStorage.of(then, changes.layouts);
-        // First of all, since rows may come by a key that lies before that of their table.
+        // Tables come first, since a load's marker key may sort before the key of its table.
         for (var touched : first.touched()) {
             if (touched.key().bytes()[0] == Keyspace.CATALOG) {
                 table(first, touched.key());
@@ -85,7 +85,8 @@ final class TransactionRows {
         return false;
     }
 
-    /// Whether the rows of one key are complete; else it goes on with the same key.
+    /// Emits the rows for one changed key. Returns false if it must be called again with the same
+    /// key.
     boolean take(ReadView view, ChangeSet part, KeyChange touched, long bytesMax) {
         var key = touched.key();
         if (key.bytes()[0] == Keyspace.TABLE) {
@@ -97,7 +98,7 @@ final class TransactionRows {
         return range == null || all(view, part, range, bytesMax);
     }
 
-    /// About how much was made since it was asked last.
+    /// Returns roughly how many bytes were emitted since the last call.
     long takeBytes() {
         long made = bytes;
         bytes = 0;
@@ -141,7 +142,7 @@ final class TransactionRows {
         add(part, touched.isPut() ? isNew ? "INSERT" : "UPDATE" : "DELETE", form, old, now, key);
     }
 
-    /// What became of the table, if this is the key of one.
+    /// Emits DROP or TRUNCATE if the key is the descriptor of a table that lost its storage.
     private void table(ChangeSet part, Key key) {
         int oid = CatalogKeys.relation(key);
         if (oid == 0 || !told.add(oid)) {
@@ -156,7 +157,8 @@ final class TransactionRows {
         }
     }
 
-    /// The rows of a new or emptied table that the transaction had stored ahead, with the others.
+    /// Emits all rows of a new or truncated table whose rows the transaction had sent ahead of its
+    /// commit.
     private boolean all(ReadView view, ChangeSet part, byte[] range, long bytesMax) {
         int storage = ByteBuffer.wrap(range).getInt(1);
         var form = wanted(storage);

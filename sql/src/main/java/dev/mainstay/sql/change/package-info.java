@@ -1,7 +1,8 @@
-/// What was committed to tables, read from the store's history: `ha.changes`.
+/// Change data capture (`ha.changes`) and replication slots, read from the store's history. Start
+/// at [ChangeReader].
 ///
-/// A reader keeps its place and nothing else. Each piece comes from a state of its own, so that a
-/// slow client holds neither memory nor old files.
+/// A reader keeps only its position. Each batch is read from a new view, so that a slow client
+/// holds neither memory nor old files.
 @NullMarked
 package dev.mainstay.sql.change;
 

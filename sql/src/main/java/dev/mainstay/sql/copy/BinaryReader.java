@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the binary format: a header, then for each row the number of its fields and each with its
-/// length.
+/// Reads COPY's binary format: a header, then for each row the number of fields and each field with
+/// its length.
 final class BinaryReader {
 
     static final byte[] SIGNATURE = "PGCOPY\n\u00ff\r\n\0".getBytes(StandardCharsets.ISO_8859_1);
@@ -29,7 +29,7 @@ final class BinaryReader {
         return number;
     }
 
-    /// Moves to the next row; false behind the last one.
+    /// Moves to the next row. Returns false after the last row.
     boolean next(int columns) {
         if (!hasBegun) {
             hasBegun = true;
@@ -97,7 +97,7 @@ final class BinaryReader {
                 | (word[3] & 0xFF);
     }
 
-    /// Null if the data ends before.
+    /// Reads `length` bytes. Returns null if the data ends first.
     private byte @Nullable [] bytes(int length) {
         NodeHeap.OF_PROCESS.need(length);
         var bytes = new byte[length];

@@ -2,5 +2,5 @@ package dev.mainstay.sql.copy;
 
 import dev.mainstay.sql.type.PgType;
 
-/// A column that is copied. `type` is never a domain: its base reads and writes the values.
+/// A column of a COPY. `type` is never a domain, since the base type reads and writes the values.
 public record CopyColumn(String name, PgType type, int typmod) {}

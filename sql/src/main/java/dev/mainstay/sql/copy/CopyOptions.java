@@ -12,11 +12,11 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// How COPY's data looks.
+/// The options of a COPY statement.
 ///
-/// @param nullText how NULL is written
-/// @param quote,escape of csv only
-/// @param forceQuote names of columns; null is none, empty is all
+/// @param nullText the text that stands for NULL
+/// @param quote,escape only for CSV
+/// @param forceQuote column names; null for none, empty for all
 public record CopyOptions(
         Format format,
         Header header,
@@ -38,11 +38,11 @@ public record CopyOptions(
     public enum Header {
         NONE,
         PRESENT,
-        /// Its names must be those of the columns.
+        /// The header's names must match the columns.
         MATCH
     }
 
-    /// Checks all that PostgreSQL checks. `client` is the encoding where none is said.
+    /// Parses and validates the options as PostgreSQL does. `client` is the default encoding.
     public static CopyOptions of(List<DefElem> options, boolean isFrom, Charset client) {
         return new OptionReader(options, isFrom).read(client);
     }
@@ -55,7 +55,7 @@ public record CopyOptions(
         return format == Format.BINARY;
     }
 
-    /// Reads the options one by one, then looks at them together.
+    /// Parses each option, then checks their combination.
     private static final class OptionReader {
 
         private final Map<String, DefElem> byName = new HashMap<>();

@@ -10,10 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of COPY FROM, a value a column. [#explain] says where an error was.
+/// Parses the data of COPY FROM into rows of typed values. [#explain] adds the line and column to
+/// an error.
 public final class CopyReader implements Rows {
 
-    /// Longer values are cut in errors.
+    /// Longer values are truncated in error messages.
     private static final int SHOWN_MAX = 100;
 
     private final String table;
@@ -28,7 +29,7 @@ public final class CopyReader implements Rows {
 
     private boolean hasBegun;
 
-    /// What is being read, for errors.
+    /// The column and the value that are being parsed, for error messages.
     private @Nullable CopyColumn column;
 
     private @Nullable String value;
@@ -85,7 +86,7 @@ public final class CopyReader implements Rows {
         return row;
     }
 
-    /// A table without columns has lines without fields.
+    /// Whether this is the empty line that stands for a row of a table without columns.
     private boolean isEmptyLine(List<@Nullable String> texts) {
         return columns.isEmpty() && texts.size() == 1 && lines.from() == lines.to();
     }
@@ -124,7 +125,7 @@ public final class CopyReader implements Rows {
     }
 
     private void checkHeader() {
-        // A file in another encoding may look like one long header.
+        // Validates the encoding, since a file in another encoding may look like one long header.
         fields.text(lines.buffer(), lines.from(), lines.to());
         if (options.header() != Header.MATCH) {
             return;
@@ -155,7 +156,7 @@ public final class CopyReader implements Rows {
         }
     }
 
-    /// The error with the place in the data at which it came up.
+    /// Returns the error with a context that names the position in the data.
     public SqlException explain(SqlException error) {
         boolean isOfClient =
                 error.state() == SqlState.QUERY_CANCELED

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.copy;
 
-/// What is copied out, a row at a time.
+/// Receives the data of COPY TO, one row at a time.
 public interface CopySink {
 
     void write(byte[] bytes, int from, int length);

@@ -1,9 +1,9 @@
 package dev.mainstay.sql.copy;
 
-/// What is copied in.
+/// Supplies the data of COPY FROM.
 @FunctionalInterface
 public interface CopySource {
 
-    /// Reads at least one byte; -1 at the end. 57014 if the client gives up.
+    /// Reads at least one byte, or returns -1 at the end. Fails with 57014 if the client aborts.
     int read(byte[] into, int from, int length);
 }

@@ -14,7 +14,7 @@ public final class CopyWriter {
     private final Formats formats;
     private final Line line = new Line();
 
-    /// A row's bytes; gives them away without a copy.
+    /// The bytes of one row, which go to the sink without a copy.
     private static final class Line extends ByteArrayOutputStream {
 
         private void sendTo(CopySink sink) {
@@ -40,7 +40,7 @@ public final class CopyWriter {
 
     public void begin() {
         if (options.isBinary()) {
-            // Leaves with the first row.
+            // The header is sent with the first row.
             line.writeBytes(BinaryReader.SIGNATURE);
             line.number(0);
             line.number(0);

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts a line of text or csv into its fields. NULL is null.
+/// Splits a line of text or CSV into its fields. A NULL field is null.
 final class FieldReader {
 
     private static final char REPLACEMENT = '\uFFFD';
@@ -21,7 +21,7 @@ final class FieldReader {
     private final Charset charset;
     private final List<@Nullable String> fields = new CheckedList<>();
 
-    /// A field whose text is not a piece of the line.
+    /// The buffer for a field that must be unescaped or unquoted.
     private byte[] scratch = new byte[256];
 
     private int length;
@@ -31,7 +31,7 @@ final class FieldReader {
         this.charset = charset;
     }
 
-    /// The fields of the line, valid until the next call.
+    /// Returns the fields of a line. The list is valid until the next call.
     List<@Nullable String> read(byte[] line, int from, int to) {
         fields.clear();
         if (options.isCsv()) {
@@ -104,7 +104,7 @@ final class FieldReader {
         return text(scratch, 0, length);
     }
 
-    /// Answers the place of the last digit.
+    /// Decodes an octal or hexadecimal escape. Returns the index of its last digit.
     private int number(byte[] line, int from, int to, int radix, int digitsMax) {
         int value = 0;
         int i = from;
@@ -139,7 +139,7 @@ final class FieldReader {
         }
     }
 
-    /// Answers the place behind the closing quote.
+    /// Decodes a quoted section. Returns the index after the closing quote.
     private int quoted(byte[] line, int from, int to) {
         for (int i = from; i < to; i++) {
             byte c = line[i];
@@ -163,7 +163,7 @@ final class FieldReader {
         scratch[length++] = c;
     }
 
-    /// 22021 unless the bytes are text of the encoding.
+    /// Decodes bytes. Fails with 22021 if they are not valid in the encoding.
     String text(byte[] bytes, int from, int to) {
         Interrupts.check();
         var text = new String(bytes, from, to - from, charset);

@@ -5,8 +5,8 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
 import java.util.Arrays;
 
-/// Cuts text and csv into the lines of one row each: escaped newlines, and those inside quotes, are
-/// part of the data. The end marker `\.` ends it.
+/// Splits text and CSV data into lines of one row each. Escaped newlines and newlines inside quotes
+/// are part of the data. The marker `\.` ends the data.
 final class LineReader {
 
     private static final int INITIAL = 64 << 10;
@@ -32,7 +32,7 @@ final class LineReader {
     private Newline newline = Newline.UNKNOWN;
     private long number;
 
-    /// The present line, without its end.
+    /// The bounds of the current line, without its terminator.
     private int from;
 
     private int to;
@@ -41,7 +41,7 @@ final class LineReader {
         this.source = source;
         this.isCsv = options.isCsv();
         this.quote = (byte) options.quote();
-        // Where both are the same, a doubled quote just closes and opens again.
+        // If quote and escape are the same, a doubled quote simply closes and reopens the section.
         this.escape = options.quote() == options.escape() ? 0 : (byte) options.escape();
     }
 
@@ -57,12 +57,12 @@ final class LineReader {
         return to;
     }
 
-    /// From 1; counts the newlines of the data, not its rows.
+    /// Returns the line number, from 1. It counts newlines in the data, not rows.
     long number() {
         return number;
     }
 
-    /// Skips UTF-8's byte order mark, with which spreadsheets begin a file. Before the first line.
+    /// Skips a UTF-8 byte order mark, which spreadsheets write. Call it before the first line.
     void skipByteOrderMark() {
         for (int mark : new int[] {0xEF, 0xBB, 0xBF}) {
             if (!has() || buffer[next] != (byte) mark) {
@@ -73,7 +73,7 @@ final class LineReader {
         }
     }
 
-    /// Moves to the next line; false at the end of the data.
+    /// Moves to the next line. Returns false at the end of the data.
     boolean next() {
         if (isOver) {
             return false;
@@ -88,7 +88,7 @@ final class LineReader {
         return true;
     }
 
-    /// Whether there is a byte at `next`; makes room and reads on.
+    /// Whether there is a byte at `next`. Grows and refills the buffer if necessary.
     private boolean has() {
         if (next < end) {
             return true;
@@ -120,7 +120,7 @@ final class LineReader {
         return true;
     }
 
-    /// -1 at the end of the data; `to` is set in any case.
+    /// Finds the end of a text line and sets `to`. Returns -1 at the end of the data.
     private int scanText() {
         while (has()) {
             byte c = buffer[next];
@@ -165,7 +165,7 @@ final class LineReader {
             if (!isQuoted && (c == '\n' || c == '\r')) {
                 return lineEnd(c);
             }
-            // As PostgreSQL counts: before it knows how lines end, only this way.
+            // As in PostgreSQL, only carriage returns count until the line terminator is known.
             if (c == (newline == Newline.LF ? '\n' : '\r')) {
                 number++;
             }
@@ -175,7 +175,7 @@ final class LineReader {
         return -1;
     }
 
-    /// Whether the line is `\.` and no more.
+    /// Whether the line consists of `\.` only.
     private boolean isMarker() {
         next++;
         boolean isDot = has() && buffer[next] == '.';

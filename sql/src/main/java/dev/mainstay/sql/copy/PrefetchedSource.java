@@ -2,7 +2,7 @@ package dev.mainstay.sql.copy;
 
 import java.util.Arrays;
 
-/// A source whose beginning is read before the rest, to learn whether there is much.
+/// A source that can read ahead, to find out whether the data is large.
 public final class PrefetchedSource implements CopySource {
 
     private final CopySource source;
@@ -15,7 +15,7 @@ public final class PrefetchedSource implements CopySource {
         this.source = source;
     }
 
-    /// Whether there are more than so many bytes.
+    /// Whether the data has more than this many bytes.
     public boolean isLongerThan(int bytes) {
         while (!isOver && end <= bytes) {
             if (end == ahead.length) {

@@ -1,5 +1,5 @@
-/// The formats of COPY: text, csv and binary, read from and written to a stream of bytes. Knows
-/// values and their types, but neither tables nor sessions.
+/// COPY's text, CSV and binary formats, read from and written to byte streams. The package knows
+/// values and types, but neither tables nor sessions. Start at [CopyReader] and [CopyWriter].
 @NullMarked
 package dev.mainstay.sql.copy;
 

@@ -4,17 +4,18 @@ import java.lang.ref.WeakReference;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// PostgreSQL's `CHECK_FOR_INTERRUPTS`: a place where a statement can be ended from outside, by a
-/// cancel request, by its timeout, or because the heap is nearly full. Any thread.
+/// PostgreSQL's `CHECK_FOR_INTERRUPTS`: a point at which a statement can be aborted from outside,
+/// by a cancel request, by its timeout, or because the heap is nearly full. Thread-safe.
 ///
-/// Code needs no session at hand to call [#check], and the call costs two reads while nothing is
-/// pending. Call it in every loop or recursion whose length the client chooses, but never while a
-/// structure that sessions share is half changed.
+/// Code needs no session to call [#check], and the call costs two reads while nothing is pending.
+/// Call it in every loop or recursion whose length the client chooses, but never while a structure
+/// that sessions share is half changed.
 public final class Interrupts {
 
     private static final ThreadLocal<@Nullable Runnable> HANDLER = new ThreadLocal<>();
 
-    /// How many reasons there are, in the whole process, for threads to ask their handlers.
+    /// The number of pending interrupts in the whole process. While it is not 0, threads run their
+    /// handlers.
     private static final AtomicInteger PENDING = new AtomicInteger();
 
     /// Cleared by every full garbage collection, and replaced by the thread that notices it. A
@@ -66,12 +67,12 @@ public final class Interrupts {
         PENDING.decrementAndGet();
     }
 
-    /// Runs `reaction` if garbage was collected since it last ran. Every thread that comes by runs
-    /// it until one has finished, so none goes on allocating while another one still looks.
+    /// Runs `reaction` if garbage was collected since it last ran. Every calling thread runs it
+    /// until one has finished, so that no thread keeps allocating while another is still measuring.
     public static void afterCollection(Runnable reaction) {
         var seen = canary;
         if (seen.refersTo(null)) {
-            // Made first, so that a collection during the reaction is not missed.
+            // Created first, so that a collection during the reaction is not missed.
             var next = new WeakReference<>(new Object());
             reaction.run();
             canary = next;

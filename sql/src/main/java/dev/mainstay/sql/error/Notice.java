@@ -1,7 +1,7 @@
 package dev.mainstay.sql.error;
 
-/// Something a client is told beside the answer. `body` is never thrown: it carries the text and
-/// the optional fields.
+/// A NoticeResponse: a message to the client that is not an error. `body` is never thrown; it only
+/// carries the text and the optional fields.
 public record Notice(Severity severity, SqlException body) {
 
     public enum Severity {

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// A cache that is bounded in bytes. It has two generations: when the young one is full, it becomes
-/// the old one, and the old one is forgotten. Any thread.
+/// A cache with a limit in bytes. It has two generations: when the young one is full it becomes the
+/// old one, and the previous old one is dropped. Thread-safe.
 public final class BoundedCache<K, V> {
 
     private static final int ENTRY_BYTES = 96;
@@ -38,15 +38,15 @@ public final class BoundedCache<K, V> {
         return found == null ? null : found.value;
     }
 
-    /// Keeps the value, and measures it and its key.
+    /// Caches a value, and measures its size and its key's.
     public void put(K key, V value) {
         var size = DeepSize.of(new Object[] {key, value}, _ -> false, MEASURED_OBJECTS_MAX);
         put(key, value, size.isWhole() ? size.bytes() : generationBytes);
     }
 
-    /// Keeps the value, unless it would take more than a quarter of a generation.
+    /// Caches a value, unless it would take more than a quarter of a generation.
     ///
-    /// @param bytes at least what key and value take
+    /// @param bytes an upper bound of the size of key and value
     public synchronized void put(K key, V value, long bytes) {
         if (bytes > generationBytes / 4) {
             young.remove(key);

@@ -5,11 +5,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/// One limit in bytes for cached values that have many owners, such as the states of the catalog. A
-/// value is freed with its owner, or earlier when newer values need its room. Any thread.
+/// A shared limit in bytes for cached values that have many owners, such as the versions of the
+/// catalog. A value is freed with its owner, or evicted earlier when newer values need the space.
+/// Thread-safe.
 public final class CacheBudget {
 
-    /// For what is derived from the catalog.
+    /// The budget for values derived from the catalog.
     public static final CacheBudget OF_CATALOGS =
             new CacheBudget(Runtime.getRuntime().maxMemory() / 8);
 
@@ -17,14 +18,14 @@ public final class CacheBudget {
 
     /// The owner's reference to a value.
     public static final class Slot<V> {
-        /// Cleared by the thread that needs the room.
+        /// Volatile: cleared by the thread that evicts the value.
         private volatile @Nullable V value;
 
         private Slot(V value) {
             this.value = value;
         }
 
-        /// Null if the value was evicted.
+        /// Returns the value, or null if it was evicted.
         public @Nullable V value() {
             return value;
         }
@@ -43,7 +44,7 @@ public final class CacheBudget {
         this.bytesMax = bytesMax;
     }
 
-    /// The size of the largest value that is kept.
+    /// Returns the size of the largest value that is cached.
     public long valueBytesMax() {
         return bytesMax / 2;
     }

@@ -12,8 +12,8 @@ public final class CheckedByteStream extends ByteArrayOutputStream {
         buf = grow(buf, capacity);
     }
 
-    /// A copy of `bytes` with at least the `wanted` length; 53200 if the node has no room for it,
-    /// and for the copy that will be taken of the finished content.
+    /// Returns a copy of `bytes` with at least the `wanted` length. Fails with 53200 unless the
+    /// heap has room for it and for one more copy of the finished content.
     public static byte[] grow(byte[] bytes, long wanted) {
         long length = Math.max(2L * bytes.length, wanted);
         NodeHeap.OF_PROCESS.need(length, 2);

@@ -32,8 +32,8 @@ public final class DeepSize {
     private static final int REFERENCE = 4;
     private static final int MAP_ENTRY = 48;
 
-    /// A smaller text or array of numbers is counted each time it is met: remembering it would cost
-    /// about as much as it takes.
+    /// A smaller string or primitive array is counted each time it is found, since remembering it
+    /// would cost about as much as its size.
     private static final int REMEMBERED_BYTES_MIN = 256;
 
     private record Shape(int bytes, List<Field> references) {}
@@ -60,8 +60,12 @@ public final class DeepSize {
         this.objectsMax = objectsMax;
     }
 
-    /// @param isShared objects that others keep alive too: they are neither counted nor entered
-    /// @param objectsMax after so many objects the walk gives up, which bounds its time and memory
+    /// Measures an object.
+    ///
+    /// @param isShared objects that other owners keep alive too, which are neither counted nor
+    ///   entered
+    /// @param objectsMax the walk gives up after this many objects, which bounds its time and
+    ///   memory
     public static Size of(Object root, Predicate<Object> isShared, int objectsMax) {
         var walk = new DeepSize(isShared, objectsMax);
         walk.meet(root);
@@ -71,8 +75,8 @@ public final class DeepSize {
         return new Size(walk.bytes, !walk.isSpent());
     }
 
-    /// The objects that `root` reaches through fields alone, without entering a collection: the
-    /// fixed parts of a service, as opposed to what it holds for its users.
+    /// Returns the objects that `root` reaches through fields alone, without entering a collection:
+    /// the fixed parts of a service, as opposed to what it holds for its users.
     public static Set<Object> parts(Object root) {
         Set<Object> parts = Collections.newSetFromMap(new IdentityHashMap<>());
         var todo = new ArrayDeque<>(List.of(root));
@@ -106,7 +110,7 @@ public final class DeepSize {
         }
     }
 
-    /// The size of an object that refers to no others; -1 for every other object.
+    /// Returns the size of an object without references; -1 for any other object.
     private static long flatBytes(Object object) {
         return switch (object) {
             case String text -> 2 * HEADER + 8L + text.length();
@@ -143,7 +147,7 @@ public final class DeepSize {
             } catch (ConcurrentModificationException
                     | NoSuchElementException
                     | IndexOutOfBoundsException _) {
-                // Its owner changes it right now. What was counted until then stands.
+                // Its owner is changing the collection. The count so far stands.
             }
         }
     }
@@ -186,8 +190,9 @@ public final class DeepSize {
         return new Shape(bytes, List.copyOf(references));
     }
 
-    /// The engine's classes and the store's keys and commands. The server's classes lead to other
-    /// connections, and the store's to what all sessions share.
+    /// Whether the walk follows the fields of a class: the engine's classes, and the store's keys
+    /// and commands. The server's classes lead to other connections, and the store's other classes
+    /// to state that all sessions share.
     private static boolean isEntered(Class<?> type) {
         var name = type.getName();
         return name.startsWith("dev.mainstay.sql.")

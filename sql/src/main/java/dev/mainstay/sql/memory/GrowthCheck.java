@@ -1,6 +1,6 @@
 package dev.mainstay.sql.memory;
 
-/// Something that grows piece by piece: it asks for room on the node's heap a megabyte ahead.
+/// Tracks the size of a growing structure, and reserves heap for it one megabyte ahead.
 public final class GrowthCheck {
 
     private final NodeHeap heap;
@@ -19,7 +19,7 @@ public final class GrowthCheck {
         return bytes;
     }
 
-    /// 53200 if the node has no room for it.
+    /// Adds to the size. Fails with 53200 if the heap has no room.
     public void add(long more) {
         reach(bytes + more);
     }
@@ -28,9 +28,9 @@ public final class GrowthCheck {
         reach(bytes - less);
     }
 
-    /// As [#add], by what it takes now.
+    /// Sets the size. Fails like [#add].
     public void reach(long now) {
-        // Counted once there is room: so whoever gives back what it had never has to ask.
+        // The size is updated only after the reservation succeeds, so shrinking never needs one.
         if (now > asked) {
             heap.need(now - asked + NodeHeap.LARGE);
         }

@@ -5,25 +5,25 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import java.lang.management.ManagementFactory;
 
-/// One session as [NodeHeap] sees it: something that holds memory, and can be made to give it up.
-/// The session's thread calls [#begin], [#check] and [#end]; any thread may stop it.
+/// One session as [NodeHeap] sees it: a holder of memory that can be forced to free it. The
+/// session's thread calls [#begin], [#check] and [#end]; any thread may stop it.
 public final class HeapUser {
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-    /// A session may keep one part of so many of the heap from one statement to the next.
+    /// A session may keep 1/n of the heap from one statement to the next.
     private static final int QUOTA_PART = 3;
 
-    /// What the heap needs of a session. Any thread.
+    /// The operations that the heap needs from a session. Called by any thread.
     public interface Owner {
 
-        /// The memory that the session and its running statement keep alive.
+        /// Measures the memory that the session and its running statement keep alive.
         DeepSize.Size measure();
 
-        /// Ends what the running statement waits for.
+        /// Ends any wait of the running statement.
         void wake();
 
-        /// Ends the session.
+        /// Terminates the session.
         void terminate();
     }
 
@@ -36,7 +36,7 @@ public final class HeapUser {
     private final NodeHeap heap;
     private final Owner owner;
 
-    /// Written under `this`, as the three fields below.
+    /// Written under `this`, like the three fields below.
     private volatile State state = State.IDLE;
 
     private volatile long thread;
@@ -46,7 +46,7 @@ public final class HeapUser {
     /// Whether a statement was refused since the heap last had room. Written by [HeapUsers].
     volatile boolean wasRefused;
 
-    /// The thread's count of allocated bytes when it last asked for room.
+    /// The thread's count of allocated bytes when it last waited for room.
     private long allocatedAtRequest;
 
     /// Until the thread's count reaches this, the session cannot have grown beyond its quota.
@@ -57,7 +57,7 @@ public final class HeapUser {
         this.owner = owner;
     }
 
-    /// The calling thread begins to work on a message of the client.
+    /// Marks the start of the calling thread's work on a client's message.
     public synchronized void begin() {
         end();
         thread = Thread.currentThread().threadId();
@@ -65,7 +65,7 @@ public final class HeapUser {
         state = State.RUNNING;
     }
 
-    /// The message is answered, or its failure is cleaned up.
+    /// Marks the end of the work on a message, including the cleanup after a failure.
     public synchronized void end() {
         if (state == State.STOPPED) {
             Interrupts.lower();
@@ -73,7 +73,7 @@ public final class HeapUser {
         state = State.IDLE;
     }
 
-    /// The session has ended.
+    /// Unregisters the session.
     public void close() {
         end();
         heap.users().remove(this);
@@ -94,9 +94,9 @@ public final class HeapUser {
         }
     }
 
-    /// Throws 53200 if the session keeps more than its quota between statements. So it learns of
-    /// its growth while the node still has room, and can give memory back instead of being
-    /// terminated: after a refusal it may allocate another megabyte.
+    /// Throws 53200 if the session keeps more than its quota between statements. The client thus
+    /// learns of the growth while the node still has room, and can free memory instead of being
+    /// terminated. After a refusal the session may allocate another megabyte.
     public void checkQuota() {
         if (allocatedAtBegin < allocatedAtQuota) {
             return;
@@ -117,7 +117,7 @@ public final class HeapUser {
         }
     }
 
-    /// How many bytes the calling thread has allocated since it began.
+    /// Returns the bytes that the calling thread has allocated since it started.
     public static long allocatedByThread() {
         return THREADS.getCurrentThreadAllocatedBytes();
     }
@@ -130,7 +130,8 @@ public final class HeapUser {
         return owner.measure();
     }
 
-    /// What the running statement has allocated, garbage included: it cannot hold more than that.
+    /// Returns the bytes that the running statement has allocated, garbage included: an upper bound
+    /// of what it holds.
     long allocated() {
         return state == State.IDLE
                 ? 0
@@ -149,7 +150,8 @@ public final class HeapUser {
         return isTerminated;
     }
 
-    /// Stops the running statement. False if there is none, or if it has not obeyed before.
+    /// Stops the running statement. Returns false if there is none, or if it was already told to
+    /// stop.
     boolean stop() {
         synchronized (this) {
             if (state != State.RUNNING) {

@@ -7,20 +7,20 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The sessions that share a heap, and the choice of those that must give way when it is full: the
-/// ones that hold the most. Any thread; [#evict] and [#isEvicting] under the lock of [NodeHeap].
+/// The sessions that share a heap, and the choice of victims when it is full: the sessions that
+/// hold the most. Thread-safe, but [#evict] and [#isEvicting] need the lock of [NodeHeap].
 final class HeapUsers {
 
-    /// So long the victims have to give their memory back, before others are chosen.
+    /// How long victims have to free their memory before more victims are chosen.
     private static final long EVICTION_NANOS = 3_000_000_000L;
 
-    /// The node is taken to need one part of so many of the heap for itself.
+    /// The node itself is assumed to need 1/n of the heap.
     private static final int OWN_PART = 8;
 
-    /// A session with more objects than a measurement follows is taken to hold one part of so many.
+    /// A session with too many objects to measure is assumed to hold 1/n of the heap.
     private static final int UNMEASURED_PART = 4;
 
-    /// So much of what a statement has allocated is taken to be garbage.
+    /// This much of a statement's allocations is assumed to be garbage.
     private static final long SMALL_STATEMENT_BYTES = 4 << 20;
 
     private final Set<HeapUser> users = ConcurrentHashMap.newKeySet();
@@ -28,7 +28,7 @@ final class HeapUsers {
     private final List<HeapUser> victims = new ArrayList<>();
     private long evictedNanos;
 
-    /// @param allocated by its running statement
+    /// @param allocated the bytes that its running statement has allocated
     private record Holding(HeapUser user, long bytes, long allocated) {}
 
     HeapUsers(long max) {
@@ -43,17 +43,17 @@ final class HeapUsers {
         users.remove(user);
     }
 
-    /// The session that the calling thread works for.
+    /// Returns the session that the calling thread works for, or null.
     @Nullable HeapUser caller() {
         return users.stream().filter(HeapUser::isCaller).findAny().orElse(null);
     }
 
-    /// The heap has room again.
+    /// Forgets earlier refusals, because the heap has room again.
     void forgive() {
         users.forEach(user -> user.wasRefused = false);
     }
 
-    /// Whether a victim has yet to give its memory back, and is still waited for.
+    /// Whether a victim still has time to free its memory and has not done so.
     boolean isEvicting() {
         boolean isLate = System.nanoTime() - evictedNanos > EVICTION_NANOS;
         victims.removeIf(user ->
@@ -61,12 +61,12 @@ final class HeapUsers {
         return !victims.isEmpty();
     }
 
-    /// Stops the largest holders until they add up to `wanted` bytes. False if nobody holds enough
-    /// to matter.
+    /// Stops the largest holders until their sizes add up to `wanted` bytes. Returns false if no
+    /// session holds enough to matter.
     ///
-    /// @param used bytes of the heap, without garbage
-    /// @param request what the caller asks for
-    /// @param isOverLimit whether sessions already have more of the heap than they may
+    /// @param used the live bytes of the heap
+    /// @param request the bytes that the caller asks for
+    /// @param isOverLimit whether sessions already exceed their share of the heap
     boolean evict(long wanted, long used, long request, boolean isOverLimit) {
         long freed = 0;
 
@@ -91,8 +91,9 @@ final class HeapUsers {
         return freed > 0;
     }
 
-    /// Largest first. What no measurement finds lies in the local variables of running statements,
-    /// so each of them is charged with it, up to what it has allocated.
+    /// Returns what each session holds, largest first. Memory that no measurement finds is in the
+    /// local variables of running statements, so each of them is charged with it, up to what it has
+    /// allocated.
     private List<Holding> holdings(long used, long request) {
         var measured = new ArrayList<Holding>();
         long unexplained = used - max / OWN_PART;

@@ -9,18 +9,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import javax.management.NotificationEmitter;
 
-/// The heap of the node, of which sessions may take two thirds; the rest is for the store and the
-/// log. Any thread.
+/// Guards the node's heap. Sessions may take two thirds of it; the rest is for the store and the
+/// log. Thread-safe.
 ///
-/// Whoever is about to take a [#LARGE] piece asks first. Everybody else is made to ask by
-/// [HeapUser#check] once a garbage collection has left the heap short. If there is no room, the
-/// sessions that hold the most give way ([HeapUsers]), so small statements go on.
+/// Code that is about to allocate a [#LARGE] block reserves it first. Once a garbage collection has
+/// left the heap short, [HeapUser#check] makes all other code wait for room too. If there is none,
+/// the sessions that hold the most are stopped ([HeapUsers]), so that small statements continue.
 ///
-/// What is free is measured, not counted: nobody has to give anything back, and copies that a
-/// library makes are seen too.
+/// Free memory is measured, not counted. So nothing has to be released explicitly, and copies that
+/// a library makes are seen too.
 public final class NodeHeap {
 
-    /// Smaller pieces need not be asked for.
+    /// Smaller allocations need no reservation.
     public static final int LARGE = 1 << 20;
 
     public static final NodeHeap OF_PROCESS =
@@ -35,37 +35,38 @@ public final class NodeHeap {
         }
     }
 
-    /// One part of so many stays free for the store and the log.
+    /// 1/n of the heap stays free for the store and the log.
     private static final int RESERVE = 3;
 
-    /// Collecting must have left one part of so many more than is needed, or the next would follow
-    /// at once.
+    /// A collection must free 1/n of the heap beyond the request, or the next one would follow at
+    /// once.
     private static final int GAIN = 16;
 
-    /// All threads stand still meanwhile: so many times as long as the last one took they run.
+    /// A forced collection stops all threads, so the next one waits n times as long as the last one
+    /// took.
     private static final int PAUSE = 5;
 
-    /// Sessions wait for the next collection, so the pause ends after this time, unless the
-    /// collection itself took longer.
+    /// The longest wait between forced collections, unless a collection itself took longer.
+    /// Sessions are blocked meanwhile.
     private static final long PAUSE_MAX_NANOS = 500_000_000L;
 
-    /// For so long somebody waits for others that are about to take memory or to be done with it.
+    /// How long a request waits for other threads to use or release their reservations.
     private static final long PATIENCE_NANOS = 3_000_000_000L;
 
-    /// Whoever was promised a piece and does not say that it is done has taken it long ago.
+    /// After this time a reservation is assumed to have been allocated.
     private static final long PROMISE_NANOS = 5_000_000_000L;
 
     private final LongSupplier used;
     private final long max;
     private final Runnable collector;
 
-    /// What each thread was promised last, and may not have taken yet.
+    /// Each thread's last reservation, which it may not have allocated yet.
     private final Map<Thread, Promise> promises = new ConcurrentHashMap<>();
 
-    /// Guarded by `this`, as the one below.
+    /// Guarded by `this`, like `deadEnds`.
     private long nextCollection = System.nanoTime();
 
-    /// How often the heap was full, and no session held enough to give way.
+    /// How often the heap was full and no session held enough to be evicted.
     private int deadEnds;
 
     private final HeapUsers users;
@@ -76,7 +77,7 @@ public final class NodeHeap {
 
     private final Object shortageLock = new Object();
 
-    /// @param allocated the thread's count of allocated bytes at that time
+    /// @param allocated the thread's count of allocated bytes at the time of the reservation
     private record Promise(long bytes, long nanos, long allocated) {}
 
     /// @param used how many bytes of `max` are taken, garbage included
@@ -102,8 +103,8 @@ public final class NodeHeap {
         return users;
     }
 
-    /// Whether everybody has to ask for room. The heap is looked at after each garbage collection,
-    /// since at other times it is mostly garbage that fills it.
+    /// Whether all sessions must wait for room. The heap is measured after each garbage collection,
+    /// since at other times it is mostly filled by garbage.
     boolean isShort() {
         Interrupts.afterCollection(this::noteShortage);
         return isShort;
@@ -111,7 +112,7 @@ public final class NodeHeap {
 
     private void noteShortage() {
         boolean isNow;
-        // A thread that measured earlier must not overwrite what another one measured later.
+        // An earlier measurement must not overwrite a later one of another thread.
         synchronized (shortageLock) {
             isNow = !isFree(0);
             if (isNow && !isShort) {
@@ -137,12 +138,12 @@ public final class NodeHeap {
         return runtime.totalMemory() - runtime.freeMemory();
     }
 
-    /// 53200 if there is no room for a piece of this size.
+    /// Reserves room for an allocation. Fails with 53200 if there is none.
     public void need(long bytes) {
         need(bytes, 1);
     }
 
-    /// @param copies how many of them there may be at one time
+    /// @param copies how many copies of the allocation may exist at once
     public void need(long bytes, int copies) {
         if (bytes >= LARGE && !promise(bytes * copies, PATIENCE_NANOS)) {
             throw outOfMemory(
@@ -152,8 +153,8 @@ public final class NodeHeap {
         }
     }
 
-    /// As [#need], for a caller that may ask at each step while its value grows. The heap is looked
-    /// at again only when the value or the thread's allocations have grown by a megabyte.
+    /// Like [#need], for a caller that asks at each step while its value grows. The heap is
+    /// measured again only when the value or the thread's allocations have grown by a megabyte.
     public void needGrowing(long bytes, int copies) {
         if (bytes < LARGE) {
             return;
@@ -166,19 +167,19 @@ public final class NodeHeap {
         }
     }
 
-    /// Waits until the heap is short no more, or nobody is left who could give way. The caller may
-    /// be stopped meanwhile.
+    /// Waits until the heap is no longer short, or no session is left to evict. The caller itself
+    /// may be stopped meanwhile.
     void relieve() {
         var _ = await(0, PATIENCE_NANOS);
         noteShortage();
     }
 
-    /// Whether there is room for a piece of this size, for those who can do without.
+    /// Reserves room without waiting or evicting, and returns whether there was any.
     public boolean has(long bytes) {
         return promise(bytes, 0);
     }
 
-    /// The thread's statement is over.
+    /// Drops the calling thread's reservation, because its statement has ended.
     public void done() {
         if (!promises.isEmpty()) {
             promises.remove(Thread.currentThread());
@@ -212,8 +213,8 @@ public final class NodeHeap {
         return sum;
     }
 
-    /// Waits until garbage was collected, or others are done or have given way. False if the caller
-    /// has to give way, or nobody can.
+    /// Waits until a collection, the end of other reservations or an eviction has made room.
+    /// Returns false if the caller was evicted, or no session can be.
     private synchronized boolean await(long bytes, long patience) {
         long begin = System.nanoTime();
         int seen = deadEnds;
@@ -225,14 +226,15 @@ public final class NodeHeap {
             }
             if (isFull && !users.isEvicting() && System.nanoTime() - nextCollection >= 0) {
                 collect();
-                // Only now is it known that what fills the heap is no garbage.
+                // Only now is it known that the heap is filled by live objects.
                 if (!isFree(bytes + max / GAIN) && (caller == null || !evict(bytes))) {
                     return false;
                 }
                 begin = System.nanoTime();
                 continue;
             }
-            // Nobody is refused for garbage: the next collection is awaited, however far it is.
+            // Garbage never causes a refusal: the request waits for the next collection, however
+            // long.
             boolean isLate = !isFull && System.nanoTime() - begin >= patience;
             if (patience == 0 || isLate) {
                 return false;
@@ -247,7 +249,7 @@ public final class NodeHeap {
         return true;
     }
 
-    /// False if there is nobody to evict.
+    /// Evicts sessions to make room. Returns false if there is none to evict.
     private boolean evict(long bytes) {
         long inUse = used.getAsLong();
         long wanted = inUse + bytes + max / GAIN - (max - max / RESERVE);

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.memory;
 
-/// What a step of a statement may keep on the heap before it goes on in files: less than its limit
-/// while the node is short of memory.
+/// The memory that a plan step may use before it spills to files: its limit, or less while the node
+/// is short of memory.
 public final class WorkArea {
 
     private final long limit;
@@ -12,7 +12,7 @@ public final class WorkArea {
         this.limit = limit;
     }
 
-    /// Whether so many bytes are too many.
+    /// Whether a step that holds this many bytes must spill.
     public boolean isExceededBy(long bytes) {
         if (bytes <= asked || bytes > limit) {
             return bytes > limit;

@@ -1,4 +1,5 @@
-/// What SQL may take of a node's heap, which all sessions share with the store and the log.
+/// Limits the memory of SQL on a node's heap, which all sessions share with the store and the log.
+/// Start at [NodeHeap].
 @NullMarked
 package dev.mainstay.sql.memory;
 

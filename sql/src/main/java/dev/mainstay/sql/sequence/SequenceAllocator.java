@@ -6,8 +6,8 @@ import dev.mainstay.sql.sequence.SequenceRequest.Kind;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.lock.LockOwner;
 
-/// Counts sequences, for the sessions of a node: the node that leads does it for all, so that
-/// values come in order and `setval` holds everywhere at once. Any thread.
+/// Allocates sequence values for the sessions of a node. The leader does it for all nodes, so that
+/// values come in order and `setval` takes effect everywhere at once. Thread-safe.
 public final class SequenceAllocator {
 
     private final Database database;
@@ -27,8 +27,10 @@ public final class SequenceAllocator {
         ask(new SequenceRequest(Kind.SET, SequenceDefinition.of(relation), value, isCalled));
     }
 
-    /// @param isStandby whether what this node has is enough: then the position may be one to which
-    ///   values are only reserved
+    /// Returns a sequence's state without advancing it.
+    ///
+    /// @param isStandby whether to read this node's stored state, which may be the end of a
+    ///   reserved block, instead of asking the leader
     Answer look(Relation relation, boolean isStandby) {
         var question = new SequenceRequest(Kind.LOOK, SequenceDefinition.of(relation), 0, false);
         return isStandby ? carryOut(question) : ask(question);
@@ -42,12 +44,12 @@ public final class SequenceAllocator {
             try {
                 return Answer.decode(database.countElsewhere(question.encode()));
             } catch (LockOwner.LostException _) {
-                // A value that was given and did not arrive is a gap.
+                // Retries. A value that was allocated and never arrived leaves a gap.
             }
         }
     }
 
-    /// Answers another node, as this one leads; [LockOwner.LostException] if it does not.
+    /// Serves another node's request. Throws [LockOwner.LostException] if this node does not lead.
     public byte[] answer(byte[] question) {
         if (database.store().term() == 0) {
             throw new LockOwner.LostException();

@@ -4,12 +4,12 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// A sequence as whoever counts it needs to know it.
+/// What the leader needs to know about a sequence to allocate its values.
 ///
 /// @param storage its storage number
 record SequenceDefinition(String name, int storage, Relation.Sequence definition) {
 
-    /// 42809 if it is none.
+    /// Extracts the definition. Fails with 42809 if the relation is not a sequence.
     static SequenceDefinition of(Relation relation) {
         var sequence = relation.sequence();
         if (sequence == null) {

@@ -4,10 +4,10 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 
-/// What a node asks the one that counts. Only members of one cluster exchange it, but they may run
-/// different builds: new fields come last.
+/// A sequence request to the leader, with its wire format. Members may run different builds, so new
+/// fields go last.
 ///
-/// @param value of SET, with `isCalled`
+/// @param value the argument of SET, like `isCalled`
 record SequenceRequest(Kind kind, SequenceDefinition counted, long value, boolean isCalled) {
 
     enum Kind {
@@ -31,7 +31,9 @@ record SequenceRequest(Kind kind, SequenceDefinition counted, long value, boolea
         }
     }
 
-    /// @param reserved how many values can be given without another commit
+    /// The leader's reply.
+    ///
+    /// @param reserved how many values are available without another commit
     record Answer(long last, boolean isCalled, int reserved) {
 
         byte[] encode() {

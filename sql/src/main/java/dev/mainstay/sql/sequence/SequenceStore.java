@@ -14,11 +14,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The sequences as the node that leads counts them: blocks of values are reserved in the store,
-/// then given from memory. Any thread.
+/// The leader's state of the sequences. It reserves blocks of values in the store, and hands them
+/// out from memory. Thread-safe.
 final class SequenceStore {
 
-    /// What a sequence stands at. Until `isCalled` the next value is `last` itself.
+    /// The state of a sequence. While `isCalled` is false, the next value is `last` itself.
     public record Position(long last, boolean isCalled) {}
 
     private static final int BLOCK_MIN = 32;
@@ -30,7 +30,7 @@ final class SequenceStore {
     /// By storage number.
     private final Map<Integer, Block> blocks = new ConcurrentHashMap<>();
 
-    /// The rest of a reservation. Guarded by itself.
+    /// The unused rest of a reserved block. Guarded by itself.
     private static final class Block {
 
         private @Nullable Position position;
@@ -38,14 +38,15 @@ final class SequenceStore {
         /// The definition that the reservation was made for.
         private Relation.@Nullable Sequence definition;
 
-        /// In which it was made: in another one somebody else may have set the sequence anew.
+        /// The term of the reservation. In a later term another leader may have changed the
+        /// sequence.
         private long term;
 
         private int left;
         private int size = BLOCK_MIN;
         private long reservedAt;
 
-        /// What the store has, as long as nobody else has written it.
+        /// The random stamp of this node's last write, which reveals writes of other nodes.
         private long stamp;
     }
 
@@ -73,7 +74,7 @@ final class SequenceStore {
         }
     }
 
-    /// The position after one more value; 2200H at the end.
+    /// Returns the position after one more value. Fails with 2200H at the sequence's limit.
     private static Position step(SequenceDefinition counted, Position position) {
         var sequence = counted.definition();
         if (!position.isCalled()) {
@@ -105,7 +106,7 @@ final class SequenceStore {
                         + ")");
     }
 
-    /// Larger blocks while they are used up fast: each costs a commit.
+    /// Reserves a block. Each block costs a commit, so blocks grow while they are used up quickly.
     private void reserve(SequenceDefinition counted, Block block) {
         long now = System.nanoTime();
         boolean isBusy = block.definition != null && now - block.reservedAt < BUSY_NANOS;
@@ -122,7 +123,7 @@ final class SequenceStore {
                             end = step(counted, end);
                         }
                     } catch (SqlException _) {
-                        // The last block is as long as there are values.
+                        // The last block ends at the sequence's limit.
                     }
                     block.position = from;
                     block.left = count;
@@ -165,7 +166,7 @@ final class SequenceStore {
         }
     }
 
-    /// Where it really stands: in memory, unless another node has written since.
+    /// Returns the true position: the one in memory, unless another node has written since.
     private static Position position(SequenceDefinition counted, Block block, @Nullable Row row) {
         if (row == null) {
             return new Position(counted.definition().first(), false);
@@ -213,7 +214,7 @@ final class SequenceStore {
         }
     }
 
-    /// What `SELECT … FROM` the sequence shows.
+    /// Returns the position that `SELECT … FROM` the sequence shows.
     Position position(SequenceDefinition counted) {
         var block = blocks.computeIfAbsent(counted.storage(), _ -> new Block());
         var transaction = database.begin(Isolation.READ_COMMITTED, true, 0);
@@ -226,7 +227,7 @@ final class SequenceStore {
         }
     }
 
-    /// How many values this node can give without another commit.
+    /// Returns how many values this node can hand out without another commit.
     int reserved(SequenceDefinition counted) {
         var block = blocks.get(counted.storage());
         if (block == null) {

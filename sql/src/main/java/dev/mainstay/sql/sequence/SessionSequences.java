@@ -12,7 +12,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The sequences as one session uses them: remembers what it was given.
+/// One session's access to sequences: checks privileges, and remembers values for `currval` and
+/// `lastval`.
 public final class SessionSequences implements Sequences {
 
     private final SequenceAllocator counting;
@@ -37,8 +38,8 @@ public final class SessionSequences implements Sequences {
         return relation;
     }
 
-    /// Locks a sequence until the transaction ends, as PostgreSQL does, and answers its newest
-    /// definition: sequences are outside of snapshots.
+    /// Locks a sequence until the transaction ends, as PostgreSQL does. Returns its newest
+    /// definition, since sequences ignore snapshots.
     private Relation locked(Relation seen) {
         if (seen.session() != 0) {
             return seen;
@@ -65,7 +66,7 @@ public final class SessionSequences implements Sequences {
         }
     }
 
-    /// @param privileges letters of which one is enough
+    /// @param privileges ACL letters, of which one is enough
     private void checkAllowed(Relation relation, String privileges) {
         var user = env.session().backend().currentRole();
         AccessControl.checkAny(env.catalog(), user, relation, privileges);

@@ -1,5 +1,5 @@
-/// The values of sequences. Taken outside of transactions, so that nobody waits for anybody: a
-/// value that was given is never given again, also after a rollback.
+/// Sequence values. They are allocated outside transactions, so no session waits for another, and a
+/// value is never returned twice, even after a rollback. Start at [SequenceAllocator].
 @NullMarked
 package dev.mainstay.sql.sequence;
 

@@ -1,16 +1,18 @@
 package dev.mainstay.sql.service;
 
-/// Locks on numbers that applications choose.
+/// A session's advisory locks, for `pg_advisory_lock()` and its relatives.
 public interface AdvisoryLocks {
 
-    /// Numbers of one 8-byte and of two 4-byte parts never meet.
+    /// The key of a lock. A single 8-byte key never conflicts with a pair of 4-byte keys.
     record LockNumber(long number, boolean isPair) {}
 
-    /// @param isOfTransaction it ends with the transaction, else with the session or [#unlock]
-    /// @param waits whether to wait; without, the answer may be false
+    /// Takes a lock. Returns false if it is not free and `waits` is false.
+    ///
+    /// @param isOfTransaction whether the lock ends with the transaction, rather than with the
+    ///   session or [#unlock]
     boolean lock(LockNumber id, boolean isShared, boolean isOfTransaction, boolean waits);
 
-    /// Gives one lock of the session back; false if it has none.
+    /// Releases a session lock once. Returns false if the session does not hold it.
     boolean unlock(LockNumber id, boolean isShared);
 
     void unlockAll();

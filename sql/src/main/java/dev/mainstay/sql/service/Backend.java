@@ -5,62 +5,64 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The session in which a statement runs.
+/// The session in which a statement runs, as SQL functions see it. "Backend" is PostgreSQL's word
+/// for a session's process.
 public interface Backend {
 
-    /// What `pg_backend_pid()` shows and cancelling names.
+    /// Returns the id that `pg_backend_pid()` shows and that cancel requests name.
     int processId();
 
     String database();
 
-    /// Where the client is, or with `isServer` where it has connected to; null without a network.
+    /// Returns the client's address, or with `isServer` the address that it connected to; null for
+    /// an in-process session.
     @Nullable Address address(boolean isServer);
 
-    /// The number of the role whose privileges count; changes with SET ROLE, and in code that runs
-    /// as its owner. It may have been dropped.
+    /// Returns the oid of the role whose privileges apply. It changes with SET ROLE and in SECURITY
+    /// DEFINER functions. The role may have been dropped.
     int currentRole();
 
     int sessionRole();
 
-    /// What [#currentRole] is called now; only to be shown.
+    /// Returns the name that [#currentRole] has now, for display only.
     String currentUser();
 
     String sessionUser();
 
-    /// Whether [#currentRole] is one now, or has the privileges of this role.
+    /// Whether [#currentRole] has the privileges of this role.
     boolean isMemberOf(int role);
 
     boolean isSuperuser();
 
-    /// Does something with the privileges of a role, which it cannot put off.
+    /// Runs `work` with the privileges of a role. The work cannot switch to another role.
     void runAs(int role, Runnable work);
 
-    /// As [#runAs], for code that whoever runs the statement has not asked for: it can leave
-    /// nothing behind in the session.
+    /// Like [#runAs], as a security-restricted operation: for code that the statement's user did
+    /// not ask to run. The work can leave nothing behind in the session.
     void runRestricted(int role, Runnable work);
 
-    /// 42501 within [#runRestricted].
+    /// Throws 42501 inside [#runRestricted].
     ///
-    /// @param what as `create temporary table`
+    /// @param what the refused action, such as `create temporary table`
     void checkNotRestricted(String what);
 
     /// Whether an open cursor or portal of this session reads the relation.
     boolean hasCursorOn(int relation);
 
-    /// Whether it can only read because another node leads.
+    /// Whether the session is read-only because another node leads.
     boolean isStandby();
 
-    /// Whether it is shown that another node leads; also true for a session that goes on writing
-    /// after its node has lost the leadership.
+    /// Returns `pg_is_in_recovery()`. It is also true for a session that keeps writing after its
+    /// node has lost the leadership.
     boolean isInRecovery();
 
-    /// The transaction's number; assigned by this call if it has none.
+    /// Returns the transaction's id, and assigns one if it has none.
     long transactionId();
 
-    /// Whether it has one, or will because it has written.
+    /// Whether the transaction has an id, or will get one because it has written.
     boolean hasTransactionId();
 
-    /// Where this node's local queries are while they are paused or delayed; else null.
+    /// Returns the position that local reads see while they are paused or delayed; else null.
     Cluster.@Nullable Position heldAt();
 
     boolean isReplayPaused();
@@ -68,23 +70,23 @@ public interface Backend {
     /// See `pg_wal_replay_pause()`.
     void pauseReplay(boolean isPaused);
 
-    /// Up to where in the log the present statement sees all that was committed, and no more.
+    /// Returns the LSN up to which the current statement sees commits.
     long snapshotLsn();
 
     /// See `pg_export_snapshot()`.
     String exportSnapshot();
 
-    /// What became of a transaction, as `pg_xact_status()` says it; null if that is not known.
+    /// Returns a transaction's status as `pg_xact_status()` shows it; null if it is unknown.
     @Nullable String transactionStatus(long id);
 
-    /// The same for transactions that were sent under a key; what was not committed until now
-    /// cannot be any more.
+    /// Returns the status of the transaction with an idempotency key. An attempt that has not
+    /// committed yet can no longer commit.
     @Nullable String outcome(String key);
 
-    /// All parameters that `pg_settings` shows.
+    /// Returns all settings that `pg_settings` lists.
     Collection<Setting> settings();
 
-    /// The value of a parameter in its own unit, as `pg_settings` shows it.
+    /// Returns a setting's value in its base unit, as `pg_settings` shows it.
     @Nullable String rawSetting(String name);
 
     List<Cursor> cursors();

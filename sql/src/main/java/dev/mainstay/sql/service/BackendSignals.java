@@ -2,18 +2,19 @@ package dev.mainstay.sql.service;
 
 import org.jspecify.annotations.Nullable;
 
-/// How one session stops others, as far as its user may.
+/// Lets a session cancel or terminate other sessions, as far as its user is permitted.
 public interface BackendSignals {
 
     enum Signal {
-        /// Ends what the session is doing.
+        /// Cancels the running statement.
         CANCEL,
-        /// Ends the session.
+        /// Terminates the session.
         TERMINATE
     }
 
-    /// False if there is no such session; 42501 if it is none of this user's business.
+    /// Signals a session. Returns false if there is no such session, and fails with 42501 if the
+    /// user may not signal it.
     ///
-    /// @param member on which the session is; null for this one
+    /// @param member the member that runs the session; null for this node
     boolean send(Signal signal, @Nullable String member, int processId);
 }

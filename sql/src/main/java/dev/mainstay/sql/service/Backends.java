@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 /// All sessions of this node.
 public interface Backends {
 
-    /// One session, as `pg_stat_activity` shows it. Times count microseconds since 2000-01-01 UTC;
-    /// 0 is none.
+    /// One session, as `pg_stat_activity` shows it. Times are microseconds since 2000-01-01 UTC,
+    /// and 0 means none.
     ///
-    /// @param state as `idle in transaction`
-    /// @param clientAddress null for one without a network
-    /// @param waitsFor the kind of lock that it waits for, as `pg_locks` calls it, or null
+    /// @param state such as `idle in transaction`
+    /// @param clientAddress null for an in-process session
+    /// @param waitsFor the `locktype` of the awaited lock, or null
     record Activity(
             int processId,
             String database,
@@ -30,18 +30,18 @@ public interface Backends {
 
     List<Activity> all();
 
-    /// The sessions that this one waits for; empty if it waits for none.
+    /// Returns the sessions that block a session, for `pg_blocking_pids()`.
     List<Integer> blockers(int processId);
 
-    /// Ends what a session is doing; false if there is no such session.
+    /// Cancels a session's statement. Returns false if there is no such session.
     boolean cancel(int processId);
 
-    /// Ends a session; false if there is no such one.
+    /// Terminates a session. Returns false if there is no such session.
     boolean terminate(int processId);
 
     /// See `pg_stat_statements_reset()`.
     void forgetStatements();
 
-    /// When this node began to serve, in microseconds since 2000-01-01 UTC.
+    /// Returns when this node began to serve, in microseconds since 2000-01-01 UTC.
     long startMicros();
 }

@@ -4,24 +4,24 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What was committed to tables, for whoever follows them.
+/// The committed changes of tables, for change data capture with `ha.changes`.
 public interface ChangeHistory {
 
-    /// What is asked for.
+    /// The arguments of `ha.changes`.
     ///
-    /// @param after the LSN behind which it begins; null to begin with all rows that there are
-    /// @param tables their names as SQL has them; null for all that the user may read
-    /// @param waitMicros how long to wait if there is nothing
-    /// @param rowsMax ends with the transaction that has reached so many rows
+    /// @param after the LSN after which to begin; null to begin with all existing rows
+    /// @param tables table names in SQL syntax; null for all tables that the user may read
+    /// @param waitMicros how long to wait if there are no changes
+    /// @param rowsMax the result ends with the transaction that reaches this many rows
     record Request(
             @Nullable Long after, @Nullable List<String> tables, long waitMicros, long rowsMax) {}
 
-    /// The position from which on a revision of the etcd API is shown.
+    /// Returns the LSN from which a revision of the etcd API is visible.
     long lsnOf(long revision);
 
-    /// The revision that is shown at a position.
+    /// Returns the revision that is visible at an LSN.
     long revisionOf(long lsn);
 
-    /// The rows of `ha.changes`.
+    /// Returns the rows of `ha.changes`.
     Iterator<@Nullable Object> read(Request request);
 }

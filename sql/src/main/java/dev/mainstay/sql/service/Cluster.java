@@ -7,102 +7,111 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster as this node knows it. Times count microseconds since 2000-01-01 UTC.
+/// The cluster as this node knows it, for SQL functions and system views. Times are microseconds
+/// since 2000-01-01 UTC.
 public interface Cluster {
 
-    /// How far this node's state is.
+    /// Returns the position of this node's state.
     Position position();
 
-    /// Asks all nodes how they stand, this one included. Takes up to a second if one is silent.
+    /// Asks all nodes for their status, this one included. Takes up to a second if one does not
+    /// respond.
     List<Node> nodes();
 
-    /// At most so old is this node's state, proven without trusting clocks; -1 if it never was.
+    /// Returns an upper bound of the staleness of this node's state, proven without trusting
+    /// clocks; -1 if none was ever proven.
     long stalenessMillis();
 
-    /// Hands the leadership over to a node, null being any other. Answers the leader's name once it
-    /// leads, or null if that takes longer than `patience`.
+    /// Transfers the leadership to a node, or to any other if `target` is null. Returns the new
+    /// leader's name, or null if the transfer takes longer than `patience`.
     @Nullable String switchOver(@Nullable String target, Duration patience);
 
-    /// As [#switchOver], but returns once the target is known to be one that may lead.
+    /// Like [#switchOver], but returns as soon as the target is known to be eligible.
     void beginSwitchOver(@Nullable String target, Duration patience);
 
-    /// `host:port` of the leader's SQL; null if no leader is known. Asks nobody.
+    /// Returns the leader's SQL address as `host:port`, or null if no leader is known. Sends no
+    /// request.
     @Nullable String leaderAddress();
 
-    /// The format up to which the log may carry commands: one that all members read.
+    /// Returns the newest format that the log may use, which all members can read.
     int format();
 
-    /// The cluster's number, the same for its whole life.
+    /// Returns the cluster's id, which never changes.
     long id();
 
-    /// Lets a new member join that the others will reach at this address; answers where it finds
-    /// them.
+    /// Allows a new member with this address to join, and returns the text that tells it where to
+    /// find the cluster.
     ///
-    /// @param isReplica whether it will have no vote
+    /// @param isReplica whether it joins without a vote
     String announce(String address, boolean isReplica);
 
-    /// Takes a member away and lets a new one of its kind join, as [#remove] and [#announce].
-    /// Nobody is taken away if the address will not do.
+    /// Removes a member and allows a new one of the same kind to join, like [#remove] and
+    /// [#announce]. Removes nothing if the address is not acceptable.
     ///
-    /// @param address null for that of the old one
+    /// @param address null for the old member's address
     String replace(String name, @Nullable String address);
 
     /// Gives a replica a vote, once it has caught up.
     void promote(String name);
 
-    /// Addresses of new members that have not joined yet.
+    /// Returns the addresses of announced members that have not joined yet.
     List<String> announced();
 
-    /// Takes a member away, unless those that stay have no majority then. One that is [#announced]
-    /// has no name yet, and goes by its address.
+    /// Removes a member, unless the remaining members would lack a majority. A member that is only
+    /// [#announced] has no name yet, and is named by its address.
     void remove(String name);
 
-    /// Has all members say what they hold at one position of the log, and waits for their answers.
+    /// Has all members report a digest of their state at one log position, and waits for them.
     List<Replica> verify(Duration patience);
 
-    /// How long the steps of commits have taken here.
+    /// Returns the latencies of the steps of commits on this node.
     List<Step> commitSteps();
 
-    /// The files of this node's log.
+    /// Lists the files of this node's log.
     List<LogFile> logFiles();
 
-    /// What has happened, oldest first.
+    /// Returns the cluster's events, oldest first.
     List<Event> events();
 
-    /// Commits that did not wait for a majority and were lost with a leader, oldest first.
+    /// Returns the asynchronous commits that were lost in a change of leader, oldest first.
     default List<LostCommit> lostCommits() {
         return List.of();
     }
 
-    /// Asks the sessions of all members, this one included. Answers by the members' names; nothing
-    /// from one that has not answered within a second.
+    /// Sends a request about sessions to all members, this one included. Returns the replies by
+    /// member name; a member that does not respond within a second has an empty reply.
     default SortedMap<String, byte[]> askSessions(byte[] question) {
         return new TreeMap<>();
     }
 
-    /// The same of one member; 42704 if there is none of this name.
+    /// Sends a request about sessions to one member. Fails with 42704 if there is no such member.
     byte[] askSessions(String member, byte[] question);
 
-    /// By which rules this node lets users in, in their order.
+    /// Returns this node's host-based authentication rules, in order.
     default List<SignOnRule> signOnRules() {
         return List.of();
     }
 
-    /// This node's name.
+    /// Returns this node's name.
     String self();
 
-    /// @param lsn bytes of applied commands, the same number for the same state on every node
-    /// @param term of the leader that the last of them came from
+    /// The position of a node's state.
+    ///
+    /// @param lsn the bytes of applied commands; the same state has the same LSN on every node
+    /// @param term the term of the last applied command
     /// @param micros when the last transaction was committed
     record Position(long lsn, long term, long micros) {}
 
+    /// The status of one member.
+    ///
     /// @param role leader, follower, replica, candidate, joining or down
-    /// @param lsn up to where it certainly shows all transactions; null if this node cannot tell
+    /// @param lsn up to where it has certainly applied all transactions; null if this node cannot
+    ///   tell
     /// @param lagMicros the age of the oldest transaction that it lacks; null if it lacks none
-    /// @param lagEntries behind the newest node that answered; -1 for one that is down
-    /// @param votes false for a replica: no majority needs it
-    /// @param sender what feeds it, if this node does
-    /// @param intake null if it has not told: it is down, or runs an older release
+    /// @param lagEntries how far it is behind the newest node that responded; -1 if it is down
+    /// @param votes false for a replica, which no majority needs
+    /// @param sender the process that replicates to it, if this node does
+    /// @param intake null if it has not reported, because it is down or runs an older release
     record Node(
             String name,
             String role,
@@ -125,14 +134,14 @@ public interface Cluster {
         }
     }
 
-    /// How a node takes the log in, by its own words.
+    /// A node's own report of how it receives and applies the log.
     ///
     /// @param flushedLsn up to where it certainly has all transactions on disk
     /// @param flushLagMicros the age of the oldest transaction that its disk lacks; null if none
-    /// @param stalenessMillis see [#stalenessMillis]; -1 also while its queries are paused
-    /// @param isCopying whether it fetches the whole state of the leader
-    /// @param format the newest that it reads
-    /// @param rate null if it has not told
+    /// @param stalenessMillis see [Cluster#stalenessMillis]; also -1 while its reads are paused
+    /// @param isCopying whether it is fetching a checkpoint from the leader
+    /// @param format the newest format that it reads
+    /// @param rate null if it has not reported one
     record Intake(
             long flushedLsn,
             @Nullable Long flushLagMicros,
@@ -142,38 +151,41 @@ public interface Cluster {
             Applied applied,
             @Nullable Rate rate) {}
 
-    /// Bytes of transactions that a node applies in a second: of late, and the most since it
+    /// The bytes of transactions that a node applies per second: recently, and at its peak since it
     /// started.
     record Rate(long now, long peak) {}
 
-    /// What a node has applied since the cluster began, whatever its queries show.
+    /// What a node has applied since the cluster was created, even if its reads are paused or
+    /// delayed.
     ///
-    /// @param waiting entries that it knows to be committed and has not applied
-    /// @param micros when the last of them was committed
+    /// @param waiting the entries that it knows to be committed and has not applied
+    /// @param micros when the last applied entry was committed
     record Applied(long entries, long revision, long bytes, long waiting, long micros) {}
 
-    /// What sends the log to a node.
+    /// The process that replicates the log to a node.
     ///
-    /// @param processId as the operating system's tools show it
+    /// @param processId the operating system's process id
     record Sender(int processId, long startMicros) {}
 
-    /// What one member holds at a position that all have reached.
+    /// The digest of one member's state, at a position that all members have reached.
     ///
-    /// @param digest null if it has not answered
-    /// @param isSame whether most members hold the same; null if that is not known
+    /// @param digest null if the member has not responded
+    /// @param isSame whether most members have the same digest; null if that is unknown
     record Replica(String member, long index, @Nullable String digest, @Nullable Boolean isSame) {}
 
-    /// A step of many commits; times are those of the last minutes, in microseconds.
+    /// The latency of one step of commits over the last minutes, in microseconds.
     record Step(String name, long count, long mean, long p99, long max) {}
 
     record LogFile(String name, long size, long micros) {}
 
-    /// @param id the transaction's number
-    /// @param member that had acknowledged it, leading in `term`
-    /// @param committedMicros when that was
+    /// An asynchronous commit that was acknowledged and then lost.
+    ///
+    /// @param id the transaction's id
+    /// @param member the member that acknowledged it, as the leader of `term`
+    /// @param committedMicros when it was acknowledged
     /// @param noticedMicros when it was found to be lost
-    /// @param isCertain whether it certainly was; else nobody remembers what became of it
-    /// @param changes what it had written, in the store's own form
+    /// @param isCertain whether it was certainly lost; otherwise its outcome is forgotten
+    /// @param changes its writes, in stored form
     record LostCommit(
             long id,
             String member,
@@ -186,15 +198,17 @@ public interface Cluster {
             boolean isCertain,
             List<Change> changes) {
 
-        /// After so long one may be forgotten.
+        /// A record may be deleted after this time.
         public static final long KEPT_MICROS = Duration.ofDays(30).toSeconds() * 1_000_000;
     }
 
-    /// @param row as it was written, or for a deleted one as this node has it still; null if it has
-    ///   none
+    /// One write of a lost commit.
+    ///
+    /// @param row the written row, or for a deletion the row that this node still has; null if it
+    ///   has none
     record Change(byte[] key, byte @Nullable [] row, boolean isDeleted) {}
 
-    /// A row of `pg_hba.conf`; all but `line` and `error` are null if it cannot be used.
+    /// A line of `pg_hba.conf`. If the line is invalid, all fields but `line` and `error` are null.
     record SignOnRule(
             int line,
             @Nullable String type,
@@ -206,7 +220,7 @@ public interface Cluster {
             @Nullable List<String> options,
             @Nullable String error) {}
 
-    /// What is worth to be remembered.
+    /// The kinds of [Event].
     enum Kind {
         LEADER,
         JOINED,
@@ -219,9 +233,11 @@ public interface Cluster {
         }
     }
 
-    /// @param member whom it is about; empty if nobody
-    /// @param term of the leader that has seen it
-    /// @param change for [Kind#LEADER] only
+    /// An entry of the cluster's event log.
+    ///
+    /// @param member the member that it concerns; empty if none
+    /// @param term the term of the leader that recorded it
+    /// @param change only for [Kind#LEADER]
     record Event(
             long micros,
             Kind kind,
@@ -230,14 +246,14 @@ public interface Cluster {
             String detail,
             @Nullable LeaderChange change) {}
 
-    /// How one leader followed another. Times are 0 where they are not known.
+    /// The details of a change of leader. Unknown times are 0.
     ///
-    /// @param previous empty if there was none
+    /// @param previous the previous leader; empty if there was none
     /// @param reason switchover, failover or start
-    /// @param heardMicros when the new leader had heard of the old one last
-    /// @param detectedMicros when it began to stand for election
-    /// @param committedMicros when the first transaction was committed again
-    /// @param lsn where the new leader went on
+    /// @param heardMicros when the new leader last heard from the old one
+    /// @param detectedMicros when the new leader became a candidate
+    /// @param committedMicros when it committed its first transaction
+    /// @param lsn the LSN from which it continued
     record LeaderChange(
             String previous,
             String reason,
@@ -246,10 +262,10 @@ public interface Cluster {
             long committedMicros,
             long lsn) {}
 
-    /// Each `host:port`.
+    /// A member's addresses, each as `host:port`.
     record Addresses(String sql, String grpc, String raft, String http) {
 
-        /// One of them as libpq takes it.
+        /// Formats an address as a libpq connection string.
         public static String connectionText(String address) {
             int colon = address.lastIndexOf(':');
             var host = address.substring(0, colon).replace("[", "").replace("]", "");

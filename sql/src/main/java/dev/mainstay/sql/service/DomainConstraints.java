@@ -6,9 +6,9 @@ import java.util.List;
 /// The CHECK constraints of domains, analyzed.
 public interface DomainConstraints {
 
-    /// In the order of their names, without those of the domains below it.
+    /// Returns a domain's checks in name order, without those of its base domains.
     List<Check> checks(int domain);
 
-    /// @param condition in which [Expr.CaseValue] stands for the value
+    /// @param condition refers to VALUE as an [Expr.CaseValue]
     record Check(String name, Expr condition) {}
 }

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 /// ALTER SYSTEM for one member.
 public interface MemberSettings {
 
-    /// As a part of the present transaction.
+    /// Changes a setting for one member, in the current transaction.
     ///
-    /// @param value null for what holds on all
+    /// @param value null to fall back to the cluster-wide value
     void set(String member, String setting, @Nullable String value);
 }

@@ -5,9 +5,9 @@ import java.util.List;
 /// LISTEN and NOTIFY.
 public interface NotificationChannels {
 
-    /// Told to all listeners when the transaction commits.
+    /// Queues a notification, which listeners receive when the transaction commits.
     void send(String channel, String payload);
 
-    /// What this session listens to.
+    /// Returns the channels that this session listens to.
     List<String> listening();
 }

@@ -2,9 +2,9 @@ package dev.mainstay.sql.service;
 
 import dev.mainstay.sql.catalog.ObjectAddress;
 
-/// Objects in words.
+/// Describes catalog objects as text, like `pg_describe_object()`.
 public interface ObjectDescriber {
 
-    /// As `column id of table orders`.
+    /// Returns a text such as `column id of table orders`.
     String describe(ObjectAddress object);
 }

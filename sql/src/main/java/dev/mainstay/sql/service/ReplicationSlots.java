@@ -3,25 +3,27 @@ package dev.mainstay.sql.service;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Named positions from which on history is kept, the same on all nodes. Each change is committed
-/// at once, whatever becomes of the caller's transaction.
+/// Replication slots: named positions from which history is retained, shared by all nodes. Each
+/// change commits at once, independently of the caller's transaction.
 public interface ReplicationSlots {
 
-    /// @param lsn null while it keeps nothing
-    /// @param status as `wal_status`
+    /// A row of `pg_replication_slots`.
+    ///
+    /// @param lsn null while the slot retains nothing
+    /// @param status the `wal_status`
     record Shown(String name, @Nullable Long lsn, @Nullable String status) {}
 
-    /// In the order of their names.
+    /// Returns all slots in name order.
     List<Shown> all();
 
-    /// Answers its position; null unless it is to keep history from now on.
+    /// Creates a slot. Returns its LSN, or null if it does not retain history.
     ///
-    /// @param most how many slots there may be
+    /// @param most the limit on the number of slots
     @Nullable Long create(String name, boolean keepsHistory, long most);
 
     void copy(String original, String name, long most);
 
-    /// Answers where it is then: no further than the log.
+    /// Advances a slot, at most to the end of the log, and returns its new LSN.
     long advance(String name, long lsn);
 
     void drop(String name);

@@ -1,23 +1,24 @@
 package dev.mainstay.sql.service;
 
-/// The sequences, as a session uses them.
+/// The sequence operations of one session: `nextval`, `currval`, `lastval` and `setval`.
 public interface Sequences {
 
     long next(int sequence);
 
-    /// For an identity column: whoever may fill it needs no right to its sequence.
+    /// Returns the next value for an identity column, which needs no privilege on the sequence.
     long nextIdentity(int sequence);
 
-    /// The value that [#next] gave last in this session; 55000 if it gave none.
+    /// Returns the value that [#next] last returned in this session. Fails with 55000 if there is
+    /// none.
     long current(int sequence);
 
     long last();
 
-    /// Where it is, whatever session has moved it.
+    /// Returns the sequence's state, whichever session advanced it.
     State state(int sequence);
 
-    /// @param last the value given last; without `isCalled` the one that comes next
-    /// @param reserved how many more can be given without another commit
+    /// @param last the last value returned or, if `isCalled` is false, the next value
+    /// @param reserved how many more values are available without another commit
     record State(long last, int reserved, boolean isCalled) {}
 
     void set(int sequence, long value, boolean isCalled);

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Rows of system relations that only the node or the session can know, as `pg_stat_activity`,
-/// `pg_locks`, `pg_prepared_statements` and `pg_cursors`.
+/// Supplies the rows of system views that only the node or the session knows, such as
+/// `pg_stat_activity`, `pg_locks`, `pg_prepared_statements` and `pg_cursors`.
 public interface ServerRows {
 
-    /// A row has its values by column name, as their types want them; a column that is not named is
-    /// null. Empty for a relation that it does not know.
+    /// Returns a view's rows as maps from column name to value; a missing column is null. Empty for
+    /// an unknown view.
     List<Map<String, @Nullable Object>> rows(String relation);
 }

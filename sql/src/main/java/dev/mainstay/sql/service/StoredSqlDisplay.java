@@ -6,30 +6,30 @@ import dev.mainstay.sql.catalog.UserType;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The SQL that descriptors keep, as PostgreSQL shows it to a user.
+/// Formats the SQL stored in catalog descriptors as PostgreSQL shows it, like `ruleutils.c`.
 public interface StoredSqlDisplay {
 
-    /// An expression over the columns of `relation`.
+    /// Formats an expression over the columns of `relation`.
     String expression(String sql, @Nullable Relation relation, boolean isPretty);
 
-    /// `pg_get_expr`: the value of any column of type `pg_node_tree`.
+    /// Formats a `pg_node_tree` value, for `pg_get_expr`.
     String nodeTree(String sql, @Nullable Relation relation, boolean isPretty);
 
-    /// As [#expression], in parentheses unless it is a function's call.
+    /// Formats an index key expression, in parentheses unless it is a function call.
     String key(String sql, Relation relation, boolean isPretty);
 
-    /// A check of a domain, in which VALUE stands for the value.
+    /// Formats the check of a domain.
     String check(UserType domain, UserType.Check check, boolean isPretty);
 
-    /// A trigger's condition over `old` and `new`, in parentheses unless it is pretty.
+    /// Formats a trigger's WHEN condition, in parentheses unless `isPretty`.
     String triggerCondition(String sql, Relation table, boolean isPretty);
 
-    /// A function's body of the SQL standard.
+    /// Formats a SQL-standard function body.
     String body(Routine routine);
 
-    /// A view's query, without a semicolon.
+    /// Formats a view's query, without a semicolon.
     String view(Relation view, boolean isPretty);
 
-    /// The columns of a view that UPDATE can set, by number; null if its rows can't be changed.
+    /// Returns the numbers of a view's updatable columns, or null if the view is not updatable.
     @Nullable Set<Integer> writableColumns(Relation view);
 }

@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 /// Computes the relations of `pg_catalog` and `information_schema`.
 public interface SystemTables {
 
-    /// The rows of a relation; attribute `n` stands at place `n - 1` of the array, which is only
-    /// read and may be used again for the next row.
+    /// Returns the rows of a relation. Attribute `n` is at index `n - 1`. The array is read-only,
+    /// and may be reused for the next row.
     ///
-    /// @param pins attribute numbers with the values that the statement looks for: rows with others
-    ///   may be left out, or given all the same
+    /// @param pins the values that the statement requires, by attribute number. They are a hint:
+    ///   rows with other values may be omitted
     Iterator<@Nullable Object[]> rows(int relation, Map<Integer, @Nullable Object> pins);
 }

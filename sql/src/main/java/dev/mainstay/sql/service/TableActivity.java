@@ -2,11 +2,12 @@ package dev.mainstay.sql.service;
 
 import org.jspecify.annotations.Nullable;
 
-/// What this node has done with tables and indexes since it started.
+/// This node's counters of table and index use since it started, for `pg_stat_user_tables` and its
+/// relatives.
 public interface TableActivity {
 
-    /// Scans of a table as a whole, or of an index; the rows that scans of a table have READ, and
-    /// those of an index FETCHED; rows that were written.
+    /// The counters: sequential or index SCANS, rows READ by sequential scans, rows FETCHED by
+    /// index scans, and written rows.
     enum Kind {
         SCANS,
         READ,
@@ -16,16 +17,16 @@ public interface TableActivity {
         DELETED
     }
 
-    /// Maintenance, of which the time and the counts at that time are remembered.
+    /// A maintenance command. Its time is recorded, along with the counters at that time.
     enum Event {
         ANALYZE,
         VACUUM
     }
 
-    /// @param relation of a table or an index
+    /// @param relation the oid of a table or an index
     long count(int relation, Kind kind);
 
-    /// Of all relations together.
+    /// Returns the sum over all relations.
     long total(Kind kind);
 
     void count(int relation, Kind kind, long more);
@@ -34,9 +35,9 @@ public interface TableActivity {
 
     long times(int relation, Event event);
 
-    /// In microseconds since 2000-01-01 UTC; null if never.
+    /// Returns when the event last happened, in microseconds since 2000-01-01 UTC; null if never.
     @Nullable Long last(int relation, Event event);
 
-    /// The count since the event happened last, or else since the node started.
+    /// Returns the count since the event last happened, or else since the node started.
     long countSince(int relation, Kind kind, Event event);
 }

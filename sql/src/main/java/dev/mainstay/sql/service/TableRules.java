@@ -5,19 +5,19 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import org.jspecify.annotations.Nullable;
 
-/// The SQL in a table's descriptor, analyzed: for tables that a statement writes without naming
-/// them, as those behind a foreign key.
+/// Analyzes the SQL in a table's descriptor at run time, for tables that a statement writes without
+/// naming them, such as the targets of foreign key actions.
 public interface TableRules {
 
     Plan.RowRules of(Relation table);
 
-    /// A value as it is stored in a column, converted as by an UPDATE.
+    /// Applies the assignment cast to a column's type, as UPDATE does.
     Expr assigned(Expr value, Relation.Column column);
 
-    /// The condition of a trigger over the old row (input 0) and the new one (1), each with the
-    /// whole row as a last column.
+    /// Returns a trigger's condition over the old row (input 0) and the new row (input 1). Each
+    /// input has the whole row as an extra last column.
     Expr triggerCondition(Relation table, String sql);
 
-    /// What a column has by default, or null for NULL.
+    /// Returns a column's default expression, or null if it has none.
     @Nullable Expr defaultOf(Relation table, int column);
 }

@@ -2,7 +2,7 @@ package dev.mainstay.sql.service;
 
 import dev.mainstay.sql.catalog.Relation;
 
-/// What is known of how big stored relations are.
+/// The sizes of stored tables and indexes.
 public interface TableSizes {
 
     /// @param rows -1 if unknown
@@ -11,18 +11,18 @@ public interface TableSizes {
 
     Size UNKNOWN = new Size(-1, 0, 0);
 
-    /// Of a table with its indexes left out.
+    /// Returns the size of a table without its indexes.
     Size size(Relation relation);
 
-    /// Of one index of a table.
+    /// Returns the size of one index.
     Size size(Relation relation, Relation.Index index);
 
-    /// The store's own estimate of a table, which costs nothing and may overlook a few rows.
+    /// Returns the store's own estimate of a table's size, which is cheap and may miss a few rows.
     long roughBytes(Relation table);
 
-    /// How many committed rows a table has: counted if it is small, else estimated.
+    /// Returns a table's number of committed rows: counted if the table is small, else estimated.
     long liveRows(Relation table);
 
-    /// The bytes of the catalog itself.
+    /// Returns the size of the catalog itself.
     long catalogBytes();
 }

@@ -1,5 +1,6 @@
 /// The interfaces through which SQL functions and system views reach their session, their node and
-/// the cluster. `sql.session` and `server` implement them.
+/// the cluster. Start at [SessionServices], which lists those that `sql.session` implements, and
+/// [EngineServices], which lists those of the engine and the server.
 @NullMarked
 package dev.mainstay.sql.service;
 

@@ -8,15 +8,15 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Looks for a cycle of waiting sessions through one request, as PostgreSQL's `deadlock.c` does.
+/// Searches for a cycle of waiting sessions through one request, as PostgreSQL's `deadlock.c` does.
 ///
 /// A request waits for the holders of conflicting modes (a hard edge) and for conflicting requests
-/// before it in the queue (a soft edge). A cycle with a soft edge ends when the later request goes
-/// first. The lock table's monitor is held.
+/// ahead of it in the queue (a soft edge). A cycle with a soft edge is broken by letting the later
+/// request go first. The caller holds the lock table's monitor.
 final class DeadlockDetector {
-    /// A cycle exists.
+    /// A cycle that was found.
     ///
-    /// @param soft its last soft edge; null if all are hard
+    /// @param soft its last soft edge; null if all edges are hard
     record Cycle(@Nullable SoftEdge soft) {}
 
     record SoftEdge(Waiter later, Waiter earlier) {}
@@ -33,9 +33,10 @@ final class DeadlockDetector {
         this.waitOf = waitOf;
     }
 
-    /// Prefers a cycle of hard edges, which no order of the queues can end. Null if there is none.
+    /// Returns a cycle, or null. Prefers a cycle of hard edges, which no reordering of queues can
+    /// break.
     ///
-    /// @param waitOf what the session of an owner waits for
+    /// @param waitOf returns the request that an owner's session waits for
     static @Nullable Cycle find(Waiter start, Function<Owner, @Nullable Waiter> waitOf) {
         var hard = new DeadlockDetector(start, waitOf).search(false);
         return hard != null ? hard : new DeadlockDetector(start, waitOf).search(true);

@@ -7,74 +7,76 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// One lock owner in the lock table of one leader, for one term. When another node leads, or the
-/// leader cannot be reached, every method may throw [LostException]. [OwnedLocks] remembers what is
+/// leader cannot be reached, every method may throw [LostException]. `OwnedLocks` remembers what is
 /// held, and reclaims it from the next leader.
 ///
-/// One thread asks for locks; [#cancel], [#release], [#awaited] and [#isLost] are for any thread.
+/// One thread requests locks; any thread may call [#cancel], [#release], [#awaited] and [#isLost].
 public interface LockOwner {
-    /// Under which leader locks were granted, and over which connection to it.
+    /// Identifies the leader that granted locks, and the connection to it.
     ///
-    /// @param lease the id that the leader annuls in the log before it takes the locks of another
-    ///   node away; null on the leader itself
+    /// @param lease the id that the leader annuls in the log before it revokes another node's
+    ///   locks; null on the leader itself
     /// @param confirmed a revision from before any such annulment; -1 if none is known
     record Tenure(long term, @Nullable TxnId lease, long confirmed) {}
 
     Tenure tenure();
 
-    /// False if the lock is not free and `isWaiting` is not set. When it returns true, this node
-    /// shows what the earlier holders of the lock have committed.
+    /// Takes a lock. Returns false if it is not free and `isWaiting` is false. After true, this
+    /// node has applied what earlier holders of the lock have committed.
     ///
-    /// @param timeoutNanos 0 is none
+    /// @param timeoutNanos 0 for no limit
     boolean take(LockRequest request, boolean isWaiting, long timeoutNanos);
 
-    /// Asks for a lock without waiting for the answer, if that saves a round trip. Else it returns
-    /// false, and nothing was asked for.
+    /// Requests a lock without waiting for the reply. Returns false and requests nothing if that
+    /// would save no round trip.
     default boolean takeSoon(LockRequest request, long timeoutNanos) {
         return false;
     }
 
-    /// Waits for all locks that [#takeSoon] asked for.
+    /// Waits for all locks that [#takeSoon] requested.
     ///
-    /// @param isWanted else the requests that are still waiting are given up, and nothing fails
+    /// @param isWanted if false, abandons the requests that still wait, and never fails
     default void awaitTaken(boolean isWanted) {}
 
-    /// Takes the locks that the owner held under an earlier leader. False if somebody else may have
-    /// had one of them meanwhile.
+    /// Takes the locks that the owner held under an earlier leader. Returns false if another owner
+    /// may have had one of them in the meantime.
     ///
-    /// @param locks the set of modes for each key
+    /// @param locks the modes of each key, as a bit set
     boolean reclaim(Tenure former, Map<Key, Integer> locks);
 
-    /// Keeps only these modes of these keys. When it returns, others can have the rest.
+    /// Releases all but the given modes of the given keys. When it returns, other owners can take
+    /// them.
     void reduce(Map<Key, Integer> kept);
 
-    /// The transaction of this number is about to write to the log. The leader annuls it before it
-    /// takes the locks away. Answers the term in which the locks are held.
+    /// Announces that the transaction with this id is about to write to the log, so that the leader
+    /// annuls it before it revokes the locks. Returns the term in which the locks are held.
     ///
-    /// @param descriptor of a table that must get a new revision, see [DescriptorRenewals]; else
-    ///   empty
+    /// @param descriptor the key of a table descriptor that needs a new revision (see
+    ///   `DescriptorRenewals`); else empty
     long guard(long number, byte[] descriptor);
 
-    /// As [#guard], for a commit under an id that is not the transaction's number.
+    /// Like [#guard], for a commit whose log id differs from the transaction's id.
     void commitUnder(TxnId id);
 
-    /// The session goes on while the locks stay, so they no longer count as the session's.
+    /// Separates the locks from their session, which continues while they stay held.
     void detach();
 
-    /// Ends the present wait, and all further waits until [#resume].
+    /// Cancels the current wait, and all further waits until [#resume].
     void cancel();
 
     void resume();
 
-    /// Gives back everything, for good. When it returns, others can have the locks. Never fails.
+    /// Releases all locks and ends this owner. When it returns, other owners can take them. Never
+    /// fails.
     void release();
 
-    /// The lock that is waited for, or null.
+    /// Returns the awaited lock, or null.
     @Nullable LockStatus awaited();
 
     /// Whether the locks are known to be lost.
     boolean isLost();
 
-    /// Another node leads now, or the one that leads cannot be reached.
+    /// Another node leads now, or the leader cannot be reached.
     final class LostException extends RuntimeException {
         @Serial private static final long serialVersionUID = 1;
 

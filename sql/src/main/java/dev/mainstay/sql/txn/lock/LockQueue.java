@@ -18,8 +18,7 @@ final class LockQueue {
 
     final List<Waiter> waiters = new ArrayList<>(0);
 
-    /// All modes that are held, and perhaps some that no longer are. It spares a walk over the many
-    /// holders of a busy table.
+    /// A superset of the held modes. It saves a scan of the many holders of a busy table.
     private int granted;
 
     /// A request that is not granted yet.
@@ -38,7 +37,7 @@ final class LockQueue {
             this.wakeUp = wakeUp;
         }
 
-        /// The owners that hold a conflicting mode.
+        /// Returns the other owners that hold a conflicting mode.
         List<Owner> holdersInTheWay() {
             var found = new ArrayList<Owner>();
             queue.holders.forEach((other, modes) -> {
@@ -49,7 +48,7 @@ final class LockQueue {
             return found;
         }
 
-        /// The conflicting requests that come first in the queue.
+        /// Returns the conflicting requests ahead of this one in the queue.
         List<Waiter> waitersInTheWay() {
             return queue.waiters.subList(0, queue.waiters.indexOf(this)).stream()
                     .filter(other -> (request.conflicts() & other.request.bit()) != 0)
@@ -82,8 +81,8 @@ final class LockQueue {
         return true;
     }
 
-    /// Where a new request of this owner stands, as in PostgreSQL: before the first request that
-    /// waits for the owner anyway, else last.
+    /// Returns where a new request of this owner joins the queue. As in PostgreSQL, it goes ahead
+    /// of the first request that already waits for the owner, else last.
     int positionFor(Owner owner) {
         int held = waiters.isEmpty() ? 0 : holders.getOrDefault(owner, 0);
         if (held != 0 && LockRequest.isRow(key)) {

@@ -3,13 +3,12 @@ package dev.mainstay.sql.txn.lock;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.nio.ByteBuffer;
 
-/// A lock in one mode. Rows and catalog objects are locked by their keys in the store; tables and
-/// advisory locks by keys that no stored key begins like.
+/// A lock on one key in one mode. Rows and catalog objects are locked by their keys in the store.
+/// Tables and advisory locks use keys with a first byte that no stored key has.
 ///
 /// A set of modes is an `int` with the bit `1 << mode` for each.
 ///
-/// @param mode of a table 1 (ACCESS SHARE) to 8 (ACCESS EXCLUSIVE), as PostgreSQL counts; of
-///   anything else that of a [Strength]
+/// @param mode for a table a [TableLockMode]; for anything else the number of a `RowLockMode`
 public record LockRequest(Key key, int mode) {
     public static final byte TABLE = 0;
     public static final byte ADVISORY = 1;
@@ -28,7 +27,7 @@ public record LockRequest(Key key, int mode) {
         bits(1, 2, 3, 4, 5, 6, 7, 8)
     };
 
-    /// The same for row locks.
+    /// The conflict matrix of row locks.
     private static final int[] ROW_CONFLICTS = {
         bits(5, 6),
         bits(4, 5),
@@ -76,18 +75,18 @@ public record LockRequest(Key key, int mode) {
         return 1 << mode;
     }
 
-    /// Whether an owner of these modes of the key need not ask for this lock. Only row locks
-    /// include the weaker ones: SHARE on a table does not include ROW EXCLUSIVE.
+    /// Whether holding these modes of the key makes this request unnecessary. Only row locks
+    /// include the weaker modes: SHARE on a table does not include ROW EXCLUSIVE.
     public boolean isIncludedIn(int modes) {
         return (modes & bit()) != 0 || (isRow() && (conflicts() & ~conflicts(key, modes)) == 0);
     }
 
-    /// The modes that no other owner may hold beside this one.
+    /// Returns the modes that conflict with this request.
     int conflicts() {
         return isTable() ? TABLE_CONFLICTS[mode] : ROW_CONFLICTS[mode];
     }
 
-    /// The modes that no other owner may hold beside any of `modes`.
+    /// Returns the modes that conflict with any of `modes`.
     static int conflicts(Key key, int modes) {
         int conflicts = 0;
         for (int rest = modes; rest != 0; rest &= rest - 1) {

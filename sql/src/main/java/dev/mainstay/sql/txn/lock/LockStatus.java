@@ -4,10 +4,10 @@ import dev.mainstay.statemachine.mvcc.Key;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// A lock that is held or waited for, as `pg_locks` shows it.
+/// A held or awaited lock, as `pg_locks` shows it.
 ///
 /// @param session the process id of its owner
-/// @param sinceMillis since when it is waited for, after 1970; 0 once it is held
+/// @param sinceMillis when the wait began, in milliseconds since 1970; 0 for a held lock
 public record LockStatus(int session, LockRequest request, long sinceMillis) {
     /// Adds a held lock for each of `modes`.
     public static void addHeld(List<LockStatus> shown, int session, Key key, int modes) {
@@ -17,7 +17,7 @@ public record LockStatus(int session, LockRequest request, long sinceMillis) {
         }
     }
 
-    /// The oid of the table; 0 for other locks.
+    /// Returns the oid of the locked table; 0 for other locks.
     public int relation() {
         return request.isTable() ? ByteBuffer.wrap(request.key().bytes()).getInt(1) : 0;
     }

@@ -18,26 +18,27 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The row, table and advisory locks that one node grants, in memory. Requests queue as in
-/// PostgreSQL, and the request that closes a cycle fails with 40P01.
+/// PostgreSQL, and the request that completes a cycle fails with 40P01.
 ///
-/// Any thread. All fields, and those of owners and queues, are guarded by `monitor`.
+/// Thread-safe. All fields, and those of owners and queues, are guarded by `monitor`.
 public final class LockTable {
-    /// The term of owners whose locks are among the sessions of this node, whoever leads.
+    /// The term of owners of node-local locks, which survive changes of leader.
     public static final long EVERY_TERM = 0;
 
-    /// So many requests are moved forward in their queues before a cycle counts as a deadlock.
+    /// The most queue reorderings that are tried before a cycle counts as a deadlock.
     private static final int REORDERINGS_MAX = 64;
 
-    /// Beyond this number of keys the history of a term is given up.
+    /// The history of a term is dropped when it has more keys than this.
     private static final int HISTORY_MAX = 100_000;
 
     private final ReentrantLock monitor = new ReentrantLock();
     private final Map<Key, LockQueue> queues = new HashMap<>();
 
-    /// By process id. A session has several owners, and waits in one at a time.
+    /// The waiting request of each session, by process id. A session has several owners, but waits
+    /// in only one at a time.
     private final Map<Integer, Waiter> waitingSessions = new HashMap<>();
 
-    /// All modes of all keys that were granted since the term began; null once that is not kept.
+    /// All modes granted on each key since the term began; null once the history is dropped.
     private @Nullable Map<Key, Integer> history;
 
     /// A transaction, or the advisory locks of a session.
@@ -49,26 +50,26 @@ public final class LockTable {
         private boolean isCancelled;
         private boolean isReleased;
 
-        /// @param session its process id; 0 for work of the node itself
+        /// @param session the session's process id; 0 for the node's own work
         public Owner(long term, int session) {
             this.term = term;
             this.session = session;
         }
     }
 
-    /// False if the lock is not free and `isWaiting` is not set.
+    /// Takes a lock. Returns false if it is not free and `isWaiting` is false.
     ///
-    /// @param timeoutNanos 0 is none
+    /// @param timeoutNanos 0 for no limit
     public boolean acquire(Owner owner, LockRequest request, boolean isWaiting, long timeoutNanos) {
         monitor.lock();
         try {
             checkOpen(owner);
             var queue = queues.computeIfAbsent(request.key(), LockQueue::new);
-            // As in PostgreSQL, a request that may not wait passes no waiter to get a new mode.
+            // As in PostgreSQL, a NOWAIT request for a new mode does not overtake waiters.
             boolean mayPass =
                     isWaiting || (queue.holders.getOrDefault(owner, 0) & request.bit()) != 0;
             int position = mayPass ? queue.positionFor(owner) : queue.waiters.size();
-            // As in PostgreSQL, a row lock that no holder is in the way of does not queue.
+            // As in PostgreSQL, a row lock that conflicts with no holder does not queue.
             boolean isNext = request.isRow() || !queue.isWanted(position, request.conflicts());
             if (isNext && queue.isFree(owner, request.conflicts())) {
                 grant(queue, owner, request);
@@ -182,7 +183,8 @@ public final class LockTable {
                 waiters.remove();
                 grant(queue, waiter.owner, waiter.request);
                 waiter.isGranted = true;
-                // The wait ends at once, not when its thread goes on: others look for cycles.
+                // The wait ends now, not when its thread wakes, because other threads search for
+                // cycles.
                 endWait(waiter);
             } else if (!waiter.request.isRow()) {
                 blocked |= waiter.request.bit();
@@ -193,7 +195,7 @@ public final class LockTable {
         }
     }
 
-    /// Gives back all that `owner` holds, and ends its wait. It can take nothing afterwards.
+    /// Releases all locks of `owner` and ends its wait. The owner cannot take locks afterwards.
     public void release(Owner owner) {
         monitor.lock();
         try {
@@ -211,7 +213,7 @@ public final class LockTable {
         }
     }
 
-    /// The owner keeps only these modes of these keys.
+    /// Releases all but the given modes of the given keys.
     public void reduce(Owner owner, Map<Key, Integer> kept) {
         change(() ->
                 kept.forEach((key, modes) -> {
@@ -226,7 +228,7 @@ public final class LockTable {
                 }));
     }
 
-    /// Another owner gets what this one holds of a key. Nobody can come between.
+    /// Atomically moves one owner's lock on a key to another owner.
     public void handOver(Owner from, Owner to, Key key) {
         change(() -> {
             var queue = queues.get(key);
@@ -239,8 +241,8 @@ public final class LockTable {
         });
     }
 
-    /// The node leads in a new term: owners of earlier terms lose their locks, and the history
-    /// begins.
+    /// Begins a term in which this node leads: releases the locks of earlier terms, and starts a
+    /// new history.
     public void beginTerm(long term) {
         change(() -> {
             var stale = new HashSet<Owner>();
@@ -258,8 +260,8 @@ public final class LockTable {
         change(() -> history = null);
     }
 
-    /// Gives an owner locks that it held under the previous leader, if no conflicting lock was
-    /// granted in this term. After false, release the owner.
+    /// Grants an owner the locks that it held under the previous leader, if no conflicting lock was
+    /// granted in this term. After false, the caller must release the owner.
     public boolean reclaim(Owner owner, Map<Key, Integer> locks) {
         return read(() -> {
             checkOpen(owner);
@@ -283,7 +285,7 @@ public final class LockTable {
         change(() -> owner.session = 0);
     }
 
-    /// While an owner is cancelled its waits end with 57014.
+    /// Sets whether the owner's waits fail with 57014.
     public void setCancelled(Owner owner, boolean isCancelled) {
         change(() -> {
             owner.isCancelled = isCancelled;
@@ -303,7 +305,7 @@ public final class LockTable {
         });
     }
 
-    /// How many row locks are held.
+    /// Returns the number of held row locks.
     public int rowLocks() {
         return read(() ->
                 queues.values().stream()
@@ -325,7 +327,7 @@ public final class LockTable {
         return new LockStatus(waiter.owner.session, waiter.request, waiter.sinceMillis);
     }
 
-    /// The table and advisory locks of some sessions, and all that those sessions wait for.
+    /// Lists the table and advisory locks of the chosen sessions, and all locks that they wait for.
     public List<LockStatus> show(IntPredicate sessions) {
         return read(() -> {
             var shown = new ArrayList<LockStatus>();
@@ -341,7 +343,8 @@ public final class LockTable {
         });
     }
 
-    /// The sessions that hold what a session waits for, or stand before it in the queue.
+    /// Returns the sessions that hold the lock which a session waits for, or are ahead of it in the
+    /// queue.
     public List<Integer> blockers(int session) {
         return read(() -> {
             var found = new LinkedHashSet<Integer>();
@@ -373,7 +376,7 @@ public final class LockTable {
         }
     }
 
-    /// For waits that are measured in milliseconds elsewhere.
+    /// Converts a timeout from milliseconds.
     public static long nanos(long millis) {
         return TimeUnit.MILLISECONDS.toNanos(millis);
     }

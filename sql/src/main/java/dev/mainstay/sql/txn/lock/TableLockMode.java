@@ -1,6 +1,6 @@
 package dev.mainstay.sql.txn.lock;
 
-/// The modes of table locks, by PostgreSQL's numbers, which the parser gives too.
+/// The modes of table locks, with PostgreSQL's numbers, which the parser also produces.
 public final class TableLockMode {
     public static final int ACCESS_SHARE = 1;
     public static final int ROW_SHARE = 2;
