@@ -19,9 +19,9 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.service.TableActivity.Event;
 import dev.mainstay.sql.service.TableActivity.Kind;
-import dev.mainstay.sql.session.Engine.Work;
+import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.txn.Database;
-import dev.mainstay.sql.txn.Wait;
+import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
@@ -41,11 +41,11 @@ final class AnalyzeTables {
     private static final List<String> OFF = List.of("off", "false", "0");
 
     private final Database database;
-    private final Work work;
+    private final StatementContext work;
     private final ReindexAndCluster upkeep;
     private final Function<Plan.Statement, Rows> runner;
 
-    AnalyzeTables(Database database, Work work, Function<Plan.Statement, Rows> runner) {
+    AnalyzeTables(Database database, StatementContext work, Function<Plan.Statement, Rows> runner) {
         this.database = database;
         this.work = work;
         this.runner = runner;
@@ -68,7 +68,7 @@ final class AnalyzeTables {
                                 isOn(statement, "full")
                                         ? TableLockMode.ACCESS_EXCLUSIVE
                                         : TableLockMode.SHARE_UPDATE_EXCLUSIVE,
-                                isOn(statement, "skip_locked") ? Wait.NEVER : Wait.BLOCK));
+                                isOn(statement, "skip_locked") ? LockWait.NEVER : LockWait.BLOCK));
         for (var table : tables) {
             if (!locked.contains(table) && !statement.rels().isEmpty()) {
                 var message =

@@ -15,7 +15,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.session.Engine.Work;
+import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ final class BulkLoad implements Rows {
             List<Integer> columns,
             Rows given,
             @Nullable Expression where,
-            Work work,
+            StatementContext work,
             TableAccess tables,
             Execution execution) {
         var input = new Plan.ValuesScan(table.name(), List.of(), table.columns().size(), COST);
@@ -92,7 +92,7 @@ final class BulkLoad implements Rows {
     }
 
     private static @Nullable Evaluator[] values(
-            Relation table, List<Integer> columns, Work work, Execution execution) {
+            Relation table, List<Integer> columns, StatementContext work, Execution execution) {
         var analyzer = analyzer(work);
         @Nullable Evaluator[] values = new @Nullable Evaluator[table.columns().size()];
         for (var column : table.columns()) {
@@ -121,17 +121,20 @@ final class BulkLoad implements Rows {
                 base, column.type(), column.typmod(), Expr.Form.IMPLICIT_CAST, 0);
     }
 
-    private static Analyzer analyzer(Work work) {
+    private static Analyzer analyzer(StatementContext work) {
         return SqlEngine.analyzer(work.env());
     }
 
     private static Evaluator condition(
-            Relation table, @Nullable Expression where, Work work, Execution execution) {
+            Relation table,
+            @Nullable Expression where,
+            StatementContext work,
+            Execution execution) {
         return Evaluators.condition(
                 where == null ? null : ofRow(analyze(table, where, work)), execution);
     }
 
-    static Expr analyze(Relation table, Expression where, Work work) {
+    static Expr analyze(Relation table, Expression where, StatementContext work) {
         return analyzer(work)
                 .analyzeExpression(where, table, DdlExpressionKind.COPY_WHERE, Oids.BOOL, -1);
     }

@@ -50,7 +50,7 @@ public final class IndexUpgrade {
 
     /// Whether [#run] has work to do. Not thread-safe.
     public boolean isNeeded() {
-        var catalog = sessions.look();
+        var catalog = sessions.currentCatalog();
         if (catalog.epoch() != cleanEpoch && outdated(catalog).isEmpty()) {
             cleanEpoch = catalog.epoch();
         }
@@ -67,7 +67,7 @@ public final class IndexUpgrade {
 
     /// Tries each outdated index once, and reports one sentence about each.
     public void run(Consumer<String> report) {
-        var catalog = sessions.look();
+        var catalog = sessions.currentCatalog();
         for (var index : outdated(catalog)) {
             var table = Objects.requireNonNull(catalog.tableOfIndex(index.oid()));
             var schema = catalog.namespace(table.namespace());
@@ -84,7 +84,7 @@ public final class IndexUpgrade {
             return " has the new form of keys";
         } catch (SqlException e) {
             if (TRANSIENT.contains(e.code().substring(0, 2))
-                    || sessions.look().tableOfIndex(index.oid()) == null
+                    || sessions.currentCatalog().tableOfIndex(index.oid()) == null
                     || e.code().equals("42P01")) {
                 return " still has the old form of keys, and is tried again: " + e.getMessage();
             }

@@ -1,7 +1,7 @@
 package dev.mainstay.sql;
 
 import dev.mainstay.sql.memory.BoundedCache;
-import dev.mainstay.sql.session.Engine.Work;
+import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.type.Formats;
 import java.util.List;
@@ -37,7 +37,8 @@ final class PlanCache {
     private final BoundedCache<PlanKey, PlannedStatement> plans = new BoundedCache<>(BYTES_KEPT);
 
     /// Returns the cache key, or null if the plan must not be cached or is not worth it.
-    static @Nullable PlanKey key(StatementSource source, List<Integer> types, Work work) {
+    static @Nullable PlanKey key(
+            StatementSource source, List<Integer> types, StatementContext work) {
         if (source.text().length() > KEPT_LENGTH_MAX || meansMoment(source.text())) {
             return null;
         }

@@ -103,7 +103,7 @@ record PlannedStatement(
     }
 
     @Override
-    public boolean givesRows() {
+    public boolean returnsRows() {
         return plan.command() == Query.Command.SELECT || !columns.isEmpty();
     }
 

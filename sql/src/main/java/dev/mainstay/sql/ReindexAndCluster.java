@@ -13,8 +13,8 @@ import dev.mainstay.sql.ddl.DdlExecutor;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,23 +29,23 @@ final class ReindexAndCluster {
 
     private final CatalogView catalog;
     private final Transaction transaction;
-    private final @Nullable RolePrivileges rights;
+    private final @Nullable RolePrivileges privileges;
 
     ReindexAndCluster(Env env, Transaction transaction) {
         this.transaction = transaction;
         this.catalog = env.catalog();
         var role = catalog.role(env.session().backend().currentRole());
-        this.rights = role == null ? null : new RolePrivileges(catalog, role);
+        this.privileges = role == null ? null : new RolePrivileges(catalog, role);
     }
 
     boolean owns(int owner) {
-        return rights != null && rights.hasPrivilegesOf(owner);
+        return privileges != null && privileges.hasPrivilegesOf(owner);
     }
 
     /// Locks tables and returns those that could be locked. A single table stays locked until the
     /// transaction ends. Several tables are only waited for in turn, since PostgreSQL gives each a
     /// transaction of its own.
-    List<Relation> lock(Collection<Relation> tables, int mode, Wait wait) {
+    List<Relation> lock(Collection<Relation> tables, int mode, LockWait wait) {
         var locked = new ArrayList<Relation>();
         for (var table : tables.stream().sorted(Comparator.comparingInt(Relation::oid)).toList()) {
             int mark = transaction.mark();
@@ -105,12 +105,12 @@ final class ReindexAndCluster {
         lock(
                 tables,
                 isConcurrent ? TableLockMode.SHARE_UPDATE_EXCLUSIVE : TableLockMode.SHARE,
-                Wait.BLOCK);
+                LockWait.BLOCK);
     }
 
     void cluster(RangeVar table, @Nullable String index) {
         var found = check(table, false);
-        lock(List.of(found), TableLockMode.ACCESS_EXCLUSIVE, Wait.BLOCK);
+        lock(List.of(found), TableLockMode.ACCESS_EXCLUSIVE, LockWait.BLOCK);
         if (index != null && found.indexes().stream().noneMatch(i -> i.name().equals(index))) {
             throw new SqlException(
                     SqlState.UNDEFINED_OBJECT,

@@ -101,9 +101,9 @@ public final class SqlEngine implements Engine {
         return CatalogRepair.run(database, catalog);
     }
 
-    /// Serves another node's sequence request; see [SequenceAllocator#answer].
-    public byte[] count(byte[] question) {
-        return sequences.answer(question);
+    /// Serves another node's sequence request; see [SequenceAllocator#serve].
+    public byte[] serveSequenceRequest(byte[] question) {
+        return sequences.serve(question);
     }
 
     @Override
@@ -126,9 +126,9 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public Kind kindOf(StatementSource source) {
+    public Fingerprint fingerprint(StatementSource source) {
         var outline = NormalizedStatement.of(source.text(), source.raw().from(), source.raw().to());
-        return new Kind(outline.id(), outline.text());
+        return new Fingerprint(outline.id(), outline.text());
     }
 
     @Override
@@ -153,7 +153,7 @@ public final class SqlEngine implements Engine {
             StatementSource source,
             List<Integer> types,
             @Nullable VariableResolver variables,
-            Work work) {
+            StatementContext work) {
         var key = variables == null ? PlanCache.key(source, types, work) : null;
         var known = key == null ? null : plans.find(key, work.env().catalog().epoch());
         if (known == null) {
@@ -170,7 +170,7 @@ public final class SqlEngine implements Engine {
             StatementSource source,
             List<Integer> types,
             @Nullable VariableResolver variables,
-            Work work) {
+            StatementContext work) {
         if (!(source.statement() instanceof PreparableStmt statement)) {
             throw new IllegalArgumentException("not to be planned");
         }
@@ -248,7 +248,7 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public boolean claim(Prepared prepared, boolean mayReadOld, Work work) {
+    public boolean lockTables(Prepared prepared, boolean mayReadOld, StatementContext work) {
         if (!((PlannedStatement) prepared).locks().take(work.transaction(), mayReadOld)) {
             return false;
         }
@@ -261,7 +261,7 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public Rows run(Prepared prepared, @Nullable Object[] arguments, Work work) {
+    public Rows run(Prepared prepared, @Nullable Object[] arguments, StatementContext work) {
         var plan = allowed(prepared, work).usablePlan();
         var execution = execution(arguments, work);
         try {
@@ -273,7 +273,7 @@ public final class SqlEngine implements Engine {
     }
 
     /// Checks the current user's privileges, and returns the statement.
-    private static PlannedStatement allowed(Prepared prepared, Work work) {
+    private static PlannedStatement allowed(Prepared prepared, StatementContext work) {
         var planned = (PlannedStatement) prepared;
         var user = work.env().session().backend().currentRole();
         for (int schema : planned.schemas()) {
@@ -284,7 +284,7 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public Execution execution(@Nullable Object[] arguments, Work work) {
+    public Execution execution(@Nullable Object[] arguments, StatementContext work) {
         var memory =
                 new StatementMemory(
                         work.settings().limits().workMemoryBytes(),
@@ -293,13 +293,16 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public int type(TypeName name, Work work) {
+    public int type(TypeName name, StatementContext work) {
         return TypeResolver.resolve(name, work.env().catalog()).type();
     }
 
     @Override
     public @Nullable Object[] evaluate(
-            StatementSource source, List<Expression> expressions, List<Integer> types, Work work) {
+            StatementSource source,
+            List<Expression> expressions,
+            List<Integer> types,
+            StatementContext work) {
         var analyzer = analyzer(work.env());
         @Nullable Object[] values = new @Nullable Object[types.size()];
         try (var execution = execution(values, work)) {
@@ -323,7 +326,7 @@ public final class SqlEngine implements Engine {
     }
 
     private static Expr argument(
-            Analyzer analyzer, Expression written, int place, int type, Work work) {
+            Analyzer analyzer, Expression written, int place, int type, StatementContext work) {
         try {
             return analyzer.analyzeExpression(written, null, DdlExpressionKind.EXECUTE, type, -1);
         } catch (SqlException e) {
@@ -345,7 +348,7 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public Relation relation(RangeVar name, Work work) {
+    public Relation relation(RangeVar name, StatementContext work) {
         var catalog = work.env().catalog();
         var schema = name.schemaname();
         List<Integer> path = catalog.searchPath();
@@ -370,43 +373,43 @@ public final class SqlEngine implements Engine {
             List<Integer> columns,
             Rows rows,
             @Nullable Expression where,
-            Work work) {
+            StatementContext work) {
         try (var execution = execution(new @Nullable Object[0], work)) {
             return BulkLoad.load(table, columns, rows, where, work, tables, execution);
         }
     }
 
     @Override
-    public void checkCondition(Relation table, Expression where, Work work) {
+    public void checkCondition(Relation table, Expression where, StatementContext work) {
         var _ = BulkLoad.analyze(table, where, work);
     }
 
     @Override
-    public long define(StatementSource source, Work work) {
+    public long executeDdl(StatementSource source, StatementContext work) {
         if (source.statement() instanceof SessionStmt upkeep) {
-            keepUp(upkeep, work);
+            runMaintenance(upkeep, work);
             return -1;
         }
         return DdlExecutor.run(source.statement(), ddl(work));
     }
 
-    private DdlContext ddl(Work work) {
+    private DdlContext ddl(StatementContext work) {
         var rewrite = new StoredRewrite(tables, (query, execution) -> run(query, execution, work));
         return new DdlContext(database, work.transaction(), work.catalog(), work.env(), rewrite);
     }
 
     @Override
-    public void finish(Work work) {
+    public void runOnCommitActions(StatementContext work) {
         DdlExecutor.runOnCommitActions(ddl(work));
     }
 
-    private Rows rows(Plan.Statement plan, Work work) {
+    private Rows rows(Plan.Statement plan, StatementContext work) {
         var execution = execution(new @Nullable Object[0], work);
         return new StatementRows(Executor.open(plan, execution), execution);
     }
 
     /// Runs the query inside a DDL statement. The statement restarts if it had to wait for a table.
-    private Rows run(Query query, Execution execution, Work work) {
+    private Rows run(Query query, Execution execution, StatementContext work) {
         var catalog = work.env().catalog();
         var locks = StatementLocks.of(AccessControl.accesses(query, catalog), catalog);
         if (!locks.take(work.transaction(), true) || work.transaction().tables().renewView()) {
@@ -417,7 +420,7 @@ public final class SqlEngine implements Engine {
     }
 
     /// Executes VACUUM, ANALYZE, CLUSTER, REINDEX or ALTER SYSTEM.
-    private void keepUp(SessionStmt statement, Work work) {
+    private void runMaintenance(SessionStmt statement, StatementContext work) {
         switch (statement) {
             case SessionStmt.VacuumStmt vacuum ->
                     new AnalyzeTables(database, work, plan -> rows(plan, work))
@@ -435,7 +438,10 @@ public final class SqlEngine implements Engine {
 
     @Override
     public List<String> explain(
-            ExplainStmt statement, Prepared prepared, @Nullable Object[] arguments, Work work) {
+            ExplainStmt statement,
+            Prepared prepared,
+            @Nullable Object[] arguments,
+            StatementContext work) {
         var options = ExplainOptions.DEFAULT;
         for (var option : statement.options()) {
             try {

@@ -115,13 +115,13 @@ class OutcomesTest {
         assertThat(pay()).isEqualTo("1");
 
         replica.forgetOutcomesBefore(beforeCommit);
-        database.tidy();
+        database.deleteGarbage();
 
         assertThat(ask("select ha.outcome('k')")).isEqualTo("committed");
         assertThat(pay()).isEqualTo("1");
 
         replica.forgetOutcomesBefore(passTime());
-        database.tidy();
+        database.deleteGarbage();
 
         try (var view = replica.open();
                 var counters = view.records(new byte[] {'c', 'I'}, new byte[] {'c', 'J'}, false)) {

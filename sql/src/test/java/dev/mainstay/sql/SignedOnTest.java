@@ -34,7 +34,7 @@ class SignedOnTest {
     private final Session postgres = signOn("postgres");
 
     private Session signOn(String user) {
-        var catalog = sessions.look();
+        var catalog = sessions.currentCatalog();
         var role = Objects.requireNonNull(catalog.role(user));
         var session = sessions.open(new Login(user, role.isSuperuser(), "postgres"), client);
         open.add(session);

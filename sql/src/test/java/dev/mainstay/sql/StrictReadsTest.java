@@ -122,7 +122,7 @@ class StrictReadsTest {
 
     private static Sessions sessions(MemoryReplica replica, Database database) {
         var engine = new SqlEngine(database, new OneNodeCluster());
-        replica.setCounting(engine::count);
+        replica.setCounting(engine::serveSequenceRequest);
         return new Sessions(database, new CatalogStore(), engine, 0, 2);
     }
 

@@ -3,7 +3,7 @@ package dev.mainstay.server.cluster;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.gateway.Gateway;
-import dev.mainstay.sql.service.Cluster.Replica;
+import dev.mainstay.sql.service.Cluster.MemberDigest;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.feed.Feed;
 import java.nio.charset.StandardCharsets;
@@ -122,7 +122,7 @@ public final class DigestCheck implements Feed.Listener {
         return compare(checkIndex).stream()
                 .filter(replica -> replica.member().equals(self))
                 .findFirst()
-                .map(Replica::isSame)
+                .map(MemberDigest::isSame)
                 .orElse(null);
     }
 
@@ -142,7 +142,7 @@ public final class DigestCheck implements Feed.Listener {
     }
 
     /// Returns each member's result so far for the check at a log index.
-    private List<Replica> compare(long checkIndex) {
+    private List<MemberDigest> compare(long checkIndex) {
         var answers = new HashMap<Member, String>();
         var counts = new HashMap<String, Integer>();
         var members = gateway.membership().members();
@@ -162,17 +162,17 @@ public final class DigestCheck implements Feed.Listener {
                         .map(Map.Entry::getKey)
                         .findFirst()
                         .orElse(null);
-        var replicas = new ArrayList<Replica>();
+        var replicas = new ArrayList<MemberDigest>();
         for (var member : members) {
             var digest = answers.get(member);
             var isSame = (digest == null || right == null) ? null : (Boolean) digest.equals(right);
-            replicas.add(new Replica(member.id().name(), checkIndex, digest, isSame));
+            replicas.add(new MemberDigest(member.id().name(), checkIndex, digest, isSame));
         }
         return replicas;
     }
 
     /// Starts a check now, and waits until all members have responded or the timeout has passed.
-    public List<Replica> checkNow(Duration timeout) throws InterruptedException {
+    public List<MemberDigest> checkNow(Duration timeout) throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
         long checkIndex = newest();
         put(QUESTION, String.valueOf(checkIndex));

@@ -36,7 +36,7 @@ public final class NodeCluster implements Cluster {
     private final Gateway gateway;
 
     /// Volatile: set once at startup, before the first query.
-    private volatile Supplier<List<SignOnRule>> rules = List::of;
+    private volatile Supplier<List<HbaRuleRow>> rules = List::of;
 
     /// Volatile: set once at startup, before the first query.
     private volatile MemberPoll.Transport transport = (_, _) -> MemberPoll.NO_ANSWER;
@@ -86,7 +86,7 @@ public final class NodeCluster implements Cluster {
     }
 
     /// Sets the source of `pg_hba_file_rules`.
-    public void setHbaRules(Supplier<List<SignOnRule>> shown) {
+    public void setHbaRules(Supplier<List<HbaRuleRow>> shown) {
         rules = shown;
     }
 
@@ -119,7 +119,7 @@ public final class NodeCluster implements Cluster {
     }
 
     @Override
-    public List<SignOnRule> signOnRules() {
+    public List<HbaRuleRow> hbaRules() {
         return rules.get();
     }
 
@@ -172,10 +172,10 @@ public final class NodeCluster implements Cluster {
                 : (Long) Math.max(0, System.currentTimeMillis() * 1_000 - since);
     }
 
-    private Intake intake(LocalProgress progress) {
+    private ReplicationProgress intake(LocalProgress progress) {
         var applied = progress.applied();
         var flushed = past.lsn(progress.flushed());
-        return new Intake(
+        return new ReplicationProgress(
                 Math.max(applied.lsn(), flushed == null ? 0 : flushed),
                 lagMicros(progress.flushed()),
                 progress.stalenessMillis(),
@@ -335,7 +335,7 @@ public final class NodeCluster implements Cluster {
     }
 
     @Override
-    public List<Replica> verify(Duration timeout) {
+    public List<MemberDigest> verify(Duration timeout) {
         try {
             return digestCheck.checkNow(timeout);
         } catch (InterruptedException e) {

@@ -117,7 +117,7 @@ final class PgClient implements SessionClient {
     }
 
     @Override
-    public void note(AuditedChange change) {
+    public void audit(AuditedChange change) {
         if (login != null) {
             Audit.change(
                     login.user(),

@@ -126,7 +126,7 @@ final class PgConnection implements Runnable {
         if (wantsNewest(startup)) {
             sessions.tryCatchUp();
         }
-        var catalog = sessions.look();
+        var catalog = sessions.currentCatalog();
         clientChain = encryption.clientChain();
         var attempt =
                 new HbaRule.Client(
@@ -394,7 +394,7 @@ final class PgConnection implements Runnable {
             if (in.hasMore()) {
                 return in.readMessage();
             }
-            long wanted = session.patienceMillis();
+            long wanted = session.idleTimeoutMillis();
             if (wanted != readTimeoutMillis) {
                 readTimeoutMillis = wanted;
                 incoming.setTimeout((int) wanted);

@@ -4,7 +4,7 @@ import dev.mainstay.server.security.hba.HbaFile;
 import dev.mainstay.server.security.hba.HbaRule;
 import dev.mainstay.server.security.hba.HbaRule.Word;
 import dev.mainstay.server.security.hba.HbaRules;
-import dev.mainstay.sql.service.Cluster.SignOnRule;
+import dev.mainstay.sql.service.Cluster.HbaRuleRow;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,19 +14,19 @@ final class HbaFileRules {
     private HbaFileRules() {}
 
     /// @param file null if the default rules apply
-    static List<SignOnRule> of(@Nullable HbaFile file) {
+    static List<HbaRuleRow> of(@Nullable HbaFile file) {
         var rules = file == null ? HbaRules.STANDARD : file.written();
         return rules.rows().stream().map(HbaFileRules::toRow).toList();
     }
 
-    private static SignOnRule toRow(HbaRule row) {
+    private static HbaRuleRow toRow(HbaRule row) {
         if (row.error() != null) {
-            return new SignOnRule(
+            return new HbaRuleRow(
                     row.line(), null, null, null, null, null, null, null, row.error());
         }
         var network = row.network();
         var options = row.certificate().options();
-        return new SignOnRule(
+        return new HbaRuleRow(
                 row.line(),
                 row.type(),
                 texts(row.databases()),

@@ -88,7 +88,7 @@ public final class SqlAccounts implements SqlUsers {
 
     private @Nullable Role role(String name) throws Refused {
         try {
-            return running().look().role(name);
+            return running().currentCatalog().role(name);
         } catch (SqlException e) {
             throw refused(e);
         }
@@ -114,7 +114,7 @@ public final class SqlAccounts implements SqlUsers {
     private void run(String statement) throws Refused {
         var running = running();
         try {
-            var catalog = running.look();
+            var catalog = running.currentCatalog();
             var superuser = catalog.role(BuiltInObjects.SUPERUSER);
             if (superuser == null) {
                 throw new Refused(Reason.NOT_NOW);

@@ -162,7 +162,8 @@ public final class SqlServer implements AutoCloseable {
         var catalogs = new CatalogStore(identity.member().name());
         var sessions = new Sessions(database, catalogs, engine, number, SESSIONS_MAX);
         var answers =
-                cluster.requestHandler(store.replay(), dependencies.isCopying, sessions::tell);
+                cluster.requestHandler(
+                        store.replay(), dependencies.isCopying, sessions::serveRequest);
         dependencies.remoteSessions.open(
                 service(gateway, dependencies, store, database, engine, answers));
         cluster.setTransport((member, question) ->
@@ -202,7 +203,7 @@ public final class SqlServer implements AutoCloseable {
             UnaryOperator<byte[]> answers) {
         return new RemoteSessionService.Service(
                 database.locks(),
-                engine::count,
+                engine::serveSequenceRequest,
                 dependencies.commitAwaited,
                 () -> gateway.store().position().revision(),
                 store::progress,
@@ -290,12 +291,12 @@ public final class SqlServer implements AutoCloseable {
     private void superviseSessions() {
         try {
             // First, because the later steps may fail.
-            database.store().replay().look();
+            database.store().replay().resumeIfForced();
             long delay = cluster.isReplica() ? sessions.setting("recovery_min_apply_delay") : 0;
             database.store()
                     .replay()
                     .delay(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(delay));
-            sessions.oversee();
+            sessions.runWatchdog();
             if (!gateway.isStarting()) {
                 gateway.limitInflightBytes(sessions.setting("ha.max_inflight_bytes"));
             }
@@ -345,7 +346,7 @@ public final class SqlServer implements AutoCloseable {
     private void deleteDroppedData() {
         long begun = System.nanoTime();
         long piece = begun;
-        while (database.tidy()) {
+        while (database.deleteGarbage()) {
             long now = System.nanoTime();
             if (now - begun > CLEANUP_NANOS_MAX) {
                 return;
@@ -358,7 +359,7 @@ public final class SqlServer implements AutoCloseable {
     /// Returns what ALTER SYSTEM, ALTER DATABASE and ALTER ROLE ALL have set.
     private Map<String, String> settings() {
         var settings = new TreeMap<String, String>();
-        for (var object : sessions.look().objects()) {
+        for (var object : sessions.currentCatalog().objects()) {
             if (object instanceof RoleSettings known && known.role() == 0) {
                 var whose =
                         switch (known.database()) {
@@ -372,9 +373,9 @@ public final class SqlServer implements AutoCloseable {
         return settings;
     }
 
-    /// See [dev.mainstay.sql.txn.LeaderLocks#holdBack].
+    /// See [dev.mainstay.sql.txn.LeaderLocks#prepareSwitchover].
     public Runnable holdBack() {
-        var release = database.locks().holdBack(HOLD_BACK);
+        var release = database.locks().prepareSwitchover(HOLD_BACK);
         try {
             database.leaderSnapshots().prove();
         } catch (SqlException e) {

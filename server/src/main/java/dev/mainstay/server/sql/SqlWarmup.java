@@ -44,7 +44,7 @@ final class SqlWarmup {
     }
 
     private static boolean run(Sessions sessions) {
-        var catalog = sessions.look();
+        var catalog = sessions.currentCatalog();
         var superuser = catalog.role(BuiltInObjects.SUPERUSER);
         if (superuser == null) {
             return false;

@@ -29,13 +29,13 @@ import dev.mainstay.sql.setting.StandbyNames;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.ReplicatedStore;
+import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.SessionAsyncCommits;
 import dev.mainstay.sql.txn.SessionAsyncCommits.Author;
-import dev.mainstay.sql.txn.Strength;
 import dev.mainstay.sql.txn.SyncStandbyRule;
-import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.CommandCodec;
@@ -325,12 +325,12 @@ class SqlReplicationTest {
             var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
             try {
                 transaction.beginStatement(false);
-                transaction.lock(row(number), Strength.UPDATE, Wait.BLOCK);
+                transaction.lock(row(number), RowLockMode.UPDATE, LockWait.BLOCK);
                 transaction.readSet().expectAbsent(row(number));
                 transaction.put(row(number), new byte[] {1});
                 long id = transaction.id();
                 database.commit(transaction, session, new Author("postgres", "postgres", 1), 0);
-                if (session.isUnderWay()) {
+                if (session.isInFlight()) {
                     acknowledged.add(id);
                 }
             } catch (SqlException e) {
@@ -436,7 +436,7 @@ class SqlReplicationTest {
             GatewayStore store, String names, boolean isApplied, int looks) {
         var named = StandbyNames.parse(names);
         var left = new AtomicInteger(looks);
-        return store.awaitCopies(
+        return store.awaitStandbys(
                 new SyncStandbyRule(named.isAny(), named.count(), named::priority, isApplied),
                 () -> left.decrementAndGet() > 0);
     }

@@ -39,7 +39,7 @@ public final class DevServer {
         var database = replica.newDatabase();
         var made = new CompletableFuture<Sessions>();
         var engine = new SqlEngine(database, new OneNodeCluster(replica, followers, made::join));
-        replica.setCounting(engine::count);
+        replica.setCounting(engine::serveSequenceRequest);
         made.complete(new Sessions(database, new CatalogStore("n1"), engine, 0, limit));
         return made.join();
     }

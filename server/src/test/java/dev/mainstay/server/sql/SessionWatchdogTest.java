@@ -49,7 +49,7 @@ class SessionWatchdogTest {
     private void growOld() throws InterruptedException {
         for (int look = 0; look < 20; look++) {
             Thread.sleep(15);
-            sessions.oversee();
+            sessions.runWatchdog();
         }
     }
 
@@ -127,7 +127,7 @@ class SessionWatchdogTest {
         Await.until(
                 "it ends",
                 () -> {
-                    sessions.oversee();
+                    sessions.runWatchdog();
                     return query.isDone();
                 });
         assertThat(query.get()).isEqualTo(TOO_OLD);
@@ -171,11 +171,11 @@ class SessionWatchdogTest {
         answer(other, "CREATE ROLE gone LOGIN");
         try (var orphan = Clients.connect(server, "gone")) {
             assertThat(answer(other, "DROP ROLE gone")).isEmpty();
-            sessions.oversee();
+            sessions.runWatchdog();
             assertThat(answer(orphan, "SELECT 1")).isEqualTo("1");
 
             assertThat(answer(other, "ALTER SYSTEM SET ha.terminate_dropped_roles = on")).isEmpty();
-            sessions.oversee();
+            sessions.runWatchdog();
             Await.until("it ends", () -> sessions.all().size() == 2);
             assertThat(answer(session, "SELECT 1")).isEqualTo("1");
         }

@@ -1,10 +1,10 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.Recency;
-import dev.mainstay.sql.txn.Strength;
+import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -77,7 +77,7 @@ public final class CatalogEditor {
 
     /// Allocates an unused oid.
     public int newOid() {
-        return (int) (CatalogKeys.FIRST_OID - 1 + database.take(CatalogKeys.OIDS.bytes(), 1));
+        return (int) (CatalogKeys.FIRST_OID - 1 + database.allocate(CatalogKeys.OIDS.bytes(), 1));
     }
 
     /// Returns the catalog as the statement found it.
@@ -103,12 +103,12 @@ public final class CatalogEditor {
 
     /// Locks an object. Throws [CatalogChangedException] if another transaction has changed it
     /// since the snapshot.
-    public void lock(CatalogObject object, Strength strength) {
+    public void lock(CatalogObject object, RowLockMode strength) {
         lock(object.key(), strength);
     }
 
-    private void lock(Key key, Strength strength) {
-        transaction.lock(key.bytes(), strength, Wait.BLOCK);
+    private void lock(Key key, RowLockMode strength) {
+        transaction.lock(key.bytes(), strength, LockWait.BLOCK);
         var newest = transaction.getNewest(key.bytes());
         if (newest != null && newest.revision() == 0) {
             return;
@@ -136,7 +136,7 @@ public final class CatalogEditor {
     public void put(CatalogObject object) {
         var key = object.key();
         var value = CatalogCodec.encode(object, database::require);
-        lock(key, Strength.NO_KEY_UPDATE);
+        lock(key, RowLockMode.NO_KEY_UPDATE);
         var known = objects.put(key, object);
         updateNames(known, object);
         write(key, value);
@@ -144,14 +144,14 @@ public final class CatalogEditor {
 
     public void drop(CatalogObject object) {
         var key = object.key();
-        lock(key, Strength.UPDATE);
+        lock(key, RowLockMode.UPDATE);
         objects.remove(key);
         updateNames(object, null);
         write(key, BuiltInObjects.all().containsKey(key) ? CatalogCodec.absent() : null);
     }
 
     private void write(Key key, byte @Nullable [] value) {
-        transaction.readSet().expectSeen(key.bytes());
+        transaction.readSet().expectCurrent(key.bytes());
         if (value == null) {
             transaction.delete(key.bytes());
         } else {
@@ -169,13 +169,13 @@ public final class CatalogEditor {
         var fresh = NameKeys.of(next);
         for (var name : old) {
             if (!fresh.contains(name)) {
-                transaction.lock(name.bytes(), Strength.UPDATE, Wait.BLOCK);
+                transaction.lock(name.bytes(), RowLockMode.UPDATE, LockWait.BLOCK);
                 transaction.delete(name.bytes());
             }
         }
         for (var name : fresh) {
             if (!old.contains(name)) {
-                transaction.lock(name.bytes(), Strength.UPDATE, Wait.BLOCK);
+                transaction.lock(name.bytes(), RowLockMode.UPDATE, LockWait.BLOCK);
                 if (isTakenByOthers(name.bytes())) {
                     throw new CatalogChangedException();
                 }
@@ -196,7 +196,7 @@ public final class CatalogEditor {
     /// @param kind the object's `CatalogPrefix`; indexes share the names of relations
     public boolean isTaken(byte kind, int namespace, String name) {
         var key = CatalogKeys.name(kind, namespace, name).bytes();
-        transaction.lock(key, Strength.UPDATE, Wait.BLOCK);
+        transaction.lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
         if (transaction.getNewest(key) != null) {
             return true;
         }

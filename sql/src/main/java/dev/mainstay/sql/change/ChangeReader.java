@@ -26,7 +26,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
     /// What each key counts against a batch, even if it yields no row.
     private static final long KEY_BYTES = 20;
 
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final TableChanges tables;
     private final Env env;
@@ -61,7 +61,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         var after = request.after();
         if (after == null) {
             var transaction = env.session().current().transaction();
-            done = transaction.views().seenLsn();
+            done = transaction.snapshots().lsn();
             wanted = new TableFilter(env, present, request.tables());
             first = new InitialSnapshot(transaction, forms(), wanted, present, done);
             return;
@@ -138,7 +138,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
     /// Reads one batch. Returns whether there is nothing more to read for now.
     private boolean read() {
         if (first != null) {
-            boolean isWhole = first.give(PIECE_BYTES, this::give);
+            boolean isWhole = first.emit(PIECE_BYTES, this::emit);
             first = isWhole ? null : first;
             // The end of the initial snapshot is a transaction boundary.
             return isWhole;
@@ -160,7 +160,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
                     last = part;
                     var rows = open;
                     if (rows == null) {
-                        rows = new TransactionRows(tables, wanted, present, view, part, this::give);
+                        rows = new TransactionRows(tables, wanted, present, view, part, this::emit);
                         open = rows;
                     }
                     for (var touched : part.touched()) {
@@ -191,7 +191,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         seen = 0;
     }
 
-    private void give(Object row) {
+    private void emit(Object row) {
         given++;
         ready.add(row);
     }
@@ -205,7 +205,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         try {
             long left = deadline - System.nanoTime();
             while (left > 0 && tables.database.store().lsn() <= done) {
-                LockSupport.parkNanos(Math.min(left, LOOK_NANOS));
+                LockSupport.parkNanos(Math.min(left, POLL_NANOS));
                 env.checkCancelled();
                 left = deadline - System.nanoTime();
             }

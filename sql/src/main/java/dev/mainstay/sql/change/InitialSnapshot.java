@@ -47,7 +47,7 @@ final class InitialSnapshot {
     }
 
     /// Emits about `bytesMax` more bytes of rows. Returns whether all rows are done.
-    boolean give(long bytesMax, Consumer<Object> to) {
+    boolean emit(long bytesMax, Consumer<Object> to) {
         long room = bytesMax;
         while (room > 0 && !tables.isEmpty()) {
             var table = tables.getFirst();

@@ -5,9 +5,9 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.ReplicationSlots;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Isolation;
-import dev.mainstay.sql.txn.Strength;
+import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -27,18 +27,18 @@ public final class SlotStore implements ReplicationSlots {
     }
 
     @Override
-    public List<Shown> all() {
+    public List<SlotStatus> all() {
         try (var view = database.store().open()) {
             return StoredSlot.all(view).stream().map(slot -> show(slot, view)).toList();
         }
     }
 
-    private static Shown show(StoredSlot slot, ReadView view) {
+    private static SlotStatus show(StoredSlot slot, ReadView view) {
         if (!slot.isKept(view)) {
-            return new Shown(slot.name(), null, slot.lsn() == 0 ? null : "lost");
+            return new SlotStatus(slot.name(), null, slot.lsn() == 0 ? null : "lost");
         }
         boolean isOldest = slot.revision() == view.historyFloor() && slot.revision() > 1;
-        return new Shown(slot.name(), slot.lsn(), isOldest ? "extended" : "reserved");
+        return new SlotStatus(slot.name(), slot.lsn(), isOldest ? "extended" : "reserved");
     }
 
     @Override
@@ -173,7 +173,7 @@ public final class SlotStore implements ReplicationSlots {
         T answer;
         try {
             transaction.beginStatement(true);
-            transaction.lock(StoredSlot.FROM, Strength.UPDATE, Wait.BLOCK);
+            transaction.lock(StoredSlot.FROM, RowLockMode.UPDATE, LockWait.BLOCK);
             transaction.readSet().expectUnchanged(StoredSlot.FROM, StoredSlot.TO);
             try (var view = database.store().open()) {
                 answer = work.apply(transaction, view);

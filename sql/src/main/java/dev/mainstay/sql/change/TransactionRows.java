@@ -94,7 +94,7 @@ final class TransactionRows {
             return true;
         }
         table(part, key);
-        var range = touched.isPut() ? null : DeadRanges.filledAhead(key);
+        var range = touched.isPut() ? null : DeadRanges.loadedRangeStart(key);
         return range == null || all(view, part, range, bytesMax);
     }
 

@@ -17,8 +17,8 @@ import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -70,7 +70,8 @@ public final class CatalogRepair {
             changed.isValid &= index.oid() != oid || !KeyVersions.isOutdated(index, catalog);
             return changed.build();
         });
-        transaction.lockTable(table.oid(), table.key().bytes(), TableLockMode.SHARE, Wait.BLOCK);
+        transaction.lockTable(
+                table.oid(), table.key().bytes(), TableLockMode.SHARE, LockWait.BLOCK);
         editor.put(draft.build());
     }
 

@@ -12,9 +12,9 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.txn.Strength;
+import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashSet;
@@ -49,12 +49,12 @@ final class ObjectLocks {
 
     /// Locks a relation that the statement is about to change.
     void lock(Relation relation, int mode) {
-        transaction.lockTable(relation.oid(), relation.key().bytes(), mode, Wait.BLOCK);
+        transaction.lockTable(relation.oid(), relation.key().bytes(), mode, LockWait.BLOCK);
         lockedRelations.add(relation.oid());
         if (mode == TableLockMode.ACCESS_EXCLUSIVE) {
             lockExclusively(relation);
         } else {
-            editor.lock(relation, Strength.NO_KEY_UPDATE);
+            editor.lock(relation, RowLockMode.NO_KEY_UPDATE);
         }
         if (mode == TableLockMode.SHARE_ROW_EXCLUSIVE
                 && editor.current(relation) instanceof Relation present) {
@@ -67,7 +67,7 @@ final class ObjectLocks {
     /// Locks an object against all statements that change it or start to refer to it.
     void lockExclusively(CatalogObject object) {
         if (exclusive.add(object.key())) {
-            editor.lock(object, Strength.UPDATE);
+            editor.lock(object, RowLockMode.UPDATE);
             if (isNewlyReferenced(object.key())) {
                 throw new CatalogChangedException();
             }
@@ -118,9 +118,12 @@ final class ObjectLocks {
     void lockShared(CatalogObject needed) {
         if (needed instanceof Relation relation) {
             transaction.lockTable(
-                    relation.oid(), relation.key().bytes(), TableLockMode.ACCESS_SHARE, Wait.BLOCK);
+                    relation.oid(),
+                    relation.key().bytes(),
+                    TableLockMode.ACCESS_SHARE,
+                    LockWait.BLOCK);
         }
-        editor.lock(needed, Strength.KEY_SHARE);
+        editor.lock(needed, RowLockMode.KEY_SHARE);
     }
 
     /// Locks the tables that a query reads. As in PostgreSQL, a new view or table does that before

@@ -21,7 +21,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.SettingRules;
-import dev.mainstay.sql.txn.Strength;
+import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -165,7 +165,7 @@ final class RoleDdl {
         var role = get(ddl.role(statement.role()));
         checkNotReserved(role.name());
         new RolePermissions(ddl).checkAlter(role, statement.options());
-        ddl.editor.lock(role, Strength.NO_KEY_UPDATE);
+        ddl.editor.lock(role, RowLockMode.NO_KEY_UPDATE);
         for (var option : statement.options()) {
             if (option.arg() instanceof DefElem.Roles(var roles)) {
                 for (var other : roles) {

@@ -49,7 +49,7 @@ final class HeapUsers {
     }
 
     /// Forgets earlier refusals, because the heap has room again.
-    void forgive() {
+    void clearRefusals() {
         users.forEach(user -> user.wasRefused = false);
     }
 

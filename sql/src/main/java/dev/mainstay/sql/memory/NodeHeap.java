@@ -54,14 +54,14 @@ public final class NodeHeap {
     private static final long PATIENCE_NANOS = 3_000_000_000L;
 
     /// After this time a reservation is assumed to have been allocated.
-    private static final long PROMISE_NANOS = 5_000_000_000L;
+    private static final long RESERVATION_NANOS = 5_000_000_000L;
 
     private final LongSupplier used;
     private final long max;
     private final Runnable collector;
 
     /// Each thread's last reservation, which it may not have allocated yet.
-    private final Map<Thread, Promise> promises = new ConcurrentHashMap<>();
+    private final Map<Thread, Reservation> reservations = new ConcurrentHashMap<>();
 
     /// Guarded by `this`, like `deadEnds`.
     private long nextCollection = System.nanoTime();
@@ -78,7 +78,7 @@ public final class NodeHeap {
     private final Object shortageLock = new Object();
 
     /// @param allocated the thread's count of allocated bytes at the time of the reservation
-    private record Promise(long bytes, long nanos, long allocated) {}
+    private record Reservation(long bytes, long nanos, long allocated) {}
 
     /// @param used how many bytes of `max` are taken, garbage included
     NodeHeap(LongSupplier used, long max, Runnable collector) {
@@ -123,7 +123,7 @@ public final class NodeHeap {
             isShort = isNow;
         }
         if (!isNow) {
-            users.forgive();
+            users.clearRefusals();
         }
     }
 
@@ -145,7 +145,7 @@ public final class NodeHeap {
 
     /// @param copies how many copies of the allocation may exist at once
     public void need(long bytes, int copies) {
-        if (bytes >= LARGE && !promise(bytes * copies, PATIENCE_NANOS)) {
+        if (bytes >= LARGE && !reserve(bytes * copies, PATIENCE_NANOS)) {
             throw outOfMemory(
                     "Failed on request of size %d: statements take all memory that this"
                                     .formatted(bytes)
@@ -159,7 +159,7 @@ public final class NodeHeap {
         if (bytes < LARGE) {
             return;
         }
-        var last = promises.get(Thread.currentThread());
+        var last = reservations.get(Thread.currentThread());
         if (last == null
                 || bytes * copies - last.bytes >= LARGE
                 || HeapUser.allocatedByThread() - last.allocated >= LARGE) {
@@ -176,23 +176,23 @@ public final class NodeHeap {
 
     /// Reserves room without waiting or evicting, and returns whether there was any.
     public boolean has(long bytes) {
-        return promise(bytes, 0);
+        return reserve(bytes, 0);
     }
 
     /// Drops the calling thread's reservation, because its statement has ended.
     public void done() {
-        if (!promises.isEmpty()) {
-            promises.remove(Thread.currentThread());
+        if (!reservations.isEmpty()) {
+            reservations.remove(Thread.currentThread());
         }
     }
 
-    private boolean promise(long bytes, long patience) {
-        if (!isFree(bytes + promisedToOthers()) && !await(bytes, patience)) {
+    private boolean reserve(long bytes, long patience) {
+        if (!isFree(bytes + reservedByOthers()) && !await(bytes, patience)) {
             return false;
         }
-        promises.put(
+        reservations.put(
                 Thread.currentThread(),
-                new Promise(bytes, System.nanoTime(), HeapUser.allocatedByThread()));
+                new Reservation(bytes, System.nanoTime(), HeapUser.allocatedByThread()));
         return true;
     }
 
@@ -200,15 +200,18 @@ public final class NodeHeap {
         return used.getAsLong() + bytes <= max - max / RESERVE;
     }
 
-    private long promisedToOthers() {
-        if (promises.isEmpty()) {
+    private long reservedByOthers() {
+        if (reservations.isEmpty()) {
             return 0;
         }
         long now = System.nanoTime();
-        promises.values().removeIf(promise -> now - promise.nanos > PROMISE_NANOS);
+        reservations.values().removeIf(reservation -> now - reservation.nanos > RESERVATION_NANOS);
         long sum = 0;
-        for (var promise : promises.entrySet()) {
-            sum += promise.getKey().equals(Thread.currentThread()) ? 0 : promise.getValue().bytes;
+        for (var reservation : reservations.entrySet()) {
+            sum +=
+                    reservation.getKey().equals(Thread.currentThread())
+                            ? 0
+                            : reservation.getValue().bytes;
         }
         return sum;
     }
@@ -219,7 +222,7 @@ public final class NodeHeap {
         long begin = System.nanoTime();
         int seen = deadEnds;
         var caller = patience == 0 ? null : users.caller();
-        while (!isFree(bytes + promisedToOthers())) {
+        while (!isFree(bytes + reservedByOthers())) {
             boolean isFull = !isFree(bytes + max / GAIN);
             if ((isFull && deadEnds != seen) || (caller != null && caller.isStopped())) {
                 return false;

@@ -31,18 +31,18 @@ public final class SequenceAllocator {
     ///
     /// @param isStandby whether to read this node's stored state, which may be the end of a
     ///   reserved block, instead of asking the leader
-    Answer look(Relation relation, boolean isStandby) {
+    Answer state(Relation relation, boolean isStandby) {
         var question = new SequenceRequest(Kind.LOOK, SequenceDefinition.of(relation), 0, false);
-        return isStandby ? carryOut(question) : ask(question);
+        return isStandby ? execute(question) : ask(question);
     }
 
     private Answer ask(SequenceRequest question) {
         while (true) {
             if (database.store().term() != 0) {
-                return carryOut(question);
+                return execute(question);
             }
             try {
-                return Answer.decode(database.countElsewhere(question.encode()));
+                return Answer.decode(database.sendSequenceRequest(question.encode()));
             } catch (LockOwner.LostException _) {
                 // Retries. A value that was allocated and never arrived leaves a gap.
             }
@@ -50,24 +50,24 @@ public final class SequenceAllocator {
     }
 
     /// Serves another node's request. Throws [LockOwner.LostException] if this node does not lead.
-    public byte[] answer(byte[] question) {
+    public byte[] serve(byte[] question) {
         if (database.store().term() == 0) {
             throw new LockOwner.LostException();
         }
-        return carryOut(SequenceRequest.decode(question)).encode();
+        return execute(SequenceRequest.decode(question)).encode();
     }
 
-    private Answer carryOut(SequenceRequest question) {
-        var counted = question.counted();
+    private Answer execute(SequenceRequest question) {
+        var target = question.counted();
         return switch (question.kind()) {
-            case NEXT -> new Answer(store.next(counted), true, 0);
+            case NEXT -> new Answer(store.next(target), true, 0);
             case SET -> {
-                store.set(counted, question.value(), question.isCalled());
+                store.set(target, question.value(), question.isCalled());
                 yield new Answer(question.value(), question.isCalled(), 0);
             }
             case LOOK -> {
-                var position = store.position(counted);
-                yield new Answer(position.last(), position.isCalled(), store.reserved(counted));
+                var position = store.position(target);
+                yield new Answer(position.last(), position.isCalled(), store.reserved(target));
             }
         };
     }

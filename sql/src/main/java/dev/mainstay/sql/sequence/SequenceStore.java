@@ -6,7 +6,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Isolation;
-import dev.mainstay.sql.txn.Row;
+import dev.mainstay.sql.txn.StoredRow;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,20 +54,20 @@ final class SequenceStore {
         this.database = database;
     }
 
-    long next(SequenceDefinition counted) {
-        var sequence = counted.definition();
-        var block = blocks.computeIfAbsent(counted.storage(), _ -> new Block());
+    long next(SequenceDefinition target) {
+        var sequence = target.definition();
+        var block = blocks.computeIfAbsent(target.storage(), _ -> new Block());
         synchronized (block) {
             long term = database.store().term();
             if (block.left == 0 || block.term != term || !sequence.equals(block.definition)) {
                 block.term = term;
-                reserve(counted, block);
+                reserve(target, block);
             }
             var position = block.position;
             if (position == null) {
                 throw new IllegalStateException("nothing reserved");
             }
-            var next = step(counted, position);
+            var next = step(target, position);
             block.position = next;
             block.left--;
             return next.last();
@@ -75,8 +75,8 @@ final class SequenceStore {
     }
 
     /// Returns the position after one more value. Fails with 2200H at the sequence's limit.
-    private static Position step(SequenceDefinition counted, Position position) {
-        var sequence = counted.definition();
+    private static Position step(SequenceDefinition target, Position position) {
+        var sequence = target.definition();
         if (!position.isCalled()) {
             return new Position(position.last(), true);
         }
@@ -100,48 +100,48 @@ final class SequenceStore {
                 "nextval: reached "
                         + (isUp ? "maximum" : "minimum")
                         + " value of sequence \""
-                        + counted.name()
+                        + target.name()
                         + "\" ("
                         + (isUp ? sequence.max() : sequence.min())
                         + ")");
     }
 
     /// Reserves a block. Each block costs a commit, so blocks grow while they are used up quickly.
-    private void reserve(SequenceDefinition counted, Block block) {
+    private void reserve(SequenceDefinition target, Block block) {
         long now = System.nanoTime();
         boolean isBusy = block.definition != null && now - block.reservedAt < BUSY_NANOS;
         block.size = isBusy ? Math.min(BLOCK_MAX, block.size * 2) : BLOCK_MIN;
         block.reservedAt = now;
         write(
-                counted,
+                target,
                 block,
                 from -> {
-                    var end = step(counted, from);
+                    var end = step(target, from);
                     int count = 1;
                     try {
                         for (; count < block.size; count++) {
-                            end = step(counted, end);
+                            end = step(target, end);
                         }
                     } catch (SqlException _) {
                         // The last block ends at the sequence's limit.
                     }
                     block.position = from;
                     block.left = count;
-                    block.definition = counted.definition();
+                    block.definition = target.definition();
                     return end;
                 });
     }
 
     /// Moves the stored position, in a transaction of its own.
-    private void write(SequenceDefinition counted, Block block, Function<Position, Position> move) {
+    private void write(SequenceDefinition target, Block block, Function<Position, Position> move) {
         while (true) {
             var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
             boolean isOver = false;
             try {
                 transaction.beginStatement(false);
-                var key = key(counted);
+                var key = key(target);
                 var stored = transaction.getNewest(key);
-                var next = move.apply(position(counted, block, stored));
+                var next = move.apply(position(target, block, stored));
                 long stamp = ThreadLocalRandom.current().nextLong();
                 if (stored == null) {
                     transaction.readSet().expectAbsent(key);
@@ -167,9 +167,10 @@ final class SequenceStore {
     }
 
     /// Returns the true position: the one in memory, unless another node has written since.
-    private static Position position(SequenceDefinition counted, Block block, @Nullable Row row) {
+    private static Position position(
+            SequenceDefinition target, Block block, @Nullable StoredRow row) {
         if (row == null) {
-            return new Position(counted.definition().first(), false);
+            return new Position(target.definition().first(), false);
         }
         var stored = ByteBuffer.wrap(row.value());
         stored.position(row.offset());
@@ -186,41 +187,41 @@ final class SequenceStore {
                 .array();
     }
 
-    private static byte[] key(SequenceDefinition counted) {
-        return TableLayout.prefix(counted.storage());
+    private static byte[] key(SequenceDefinition target) {
+        return TableLayout.prefix(target.storage());
     }
 
-    void set(SequenceDefinition counted, long value, boolean isCalled) {
-        var sequence = counted.definition();
+    void set(SequenceDefinition target, long value, boolean isCalled) {
+        var sequence = target.definition();
         if (value < sequence.min() || value > sequence.max()) {
             throw new SqlException(
                     SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
                     "setval: value "
                             + value
                             + " is out of bounds for sequence \""
-                            + counted.name()
+                            + target.name()
                             + "\" ("
                             + sequence.min()
                             + ".."
                             + sequence.max()
                             + ")");
         }
-        var block = blocks.computeIfAbsent(counted.storage(), _ -> new Block());
+        var block = blocks.computeIfAbsent(target.storage(), _ -> new Block());
         synchronized (block) {
             block.left = 0;
             var position = new Position(value, isCalled);
-            write(counted, block, _ -> position);
+            write(target, block, _ -> position);
             block.position = position;
         }
     }
 
     /// Returns the position that `SELECT … FROM` the sequence shows.
-    Position position(SequenceDefinition counted) {
-        var block = blocks.computeIfAbsent(counted.storage(), _ -> new Block());
+    Position position(SequenceDefinition target) {
+        var block = blocks.computeIfAbsent(target.storage(), _ -> new Block());
         var transaction = database.begin(Isolation.READ_COMMITTED, true, 0);
         try {
             synchronized (block) {
-                return position(counted, block, transaction.getNewest(key(counted)));
+                return position(target, block, transaction.getNewest(key(target)));
             }
         } finally {
             database.rollback(transaction);
@@ -228,8 +229,8 @@ final class SequenceStore {
     }
 
     /// Returns how many values this node can hand out without another commit.
-    int reserved(SequenceDefinition counted) {
-        var block = blocks.get(counted.storage());
+    int reserved(SequenceDefinition target) {
+        var block = blocks.get(target.storage());
         if (block == null) {
             return 0;
         }

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 /// `lastval`.
 public final class SessionSequences implements Sequences {
 
-    private final SequenceAllocator counting;
+    private final SequenceAllocator allocator;
     private final Env env;
     private final Map<Integer, Long> given = new HashMap<>();
     private @Nullable Long last;
     private int lastUsed;
 
-    public SessionSequences(SequenceAllocator counting, Env env) {
-        this.counting = counting;
+    public SessionSequences(SequenceAllocator allocator, Env env) {
+        this.allocator = allocator;
         this.env = env;
     }
 
@@ -87,7 +87,7 @@ public final class SessionSequences implements Sequences {
     private long next(Relation seen) {
         checkWritable("nextval");
         var relation = locked(seen);
-        long value = counting.next(relation);
+        long value = allocator.next(relation);
         given.put(relation.oid(), value);
         lastUsed = relation.oid();
         last = value;
@@ -126,7 +126,7 @@ public final class SessionSequences implements Sequences {
 
     @Override
     public State state(int sequence) {
-        var now = counting.look(relation(sequence), env.session().backend().isStandby());
+        var now = allocator.state(relation(sequence), env.session().backend().isStandby());
         return new State(now.last(), now.reserved(), now.isCalled());
     }
 
@@ -135,7 +135,7 @@ public final class SessionSequences implements Sequences {
         var relation = relation(sequence);
         checkWritable("setval");
         checkAllowed(relation, "w");
-        counting.set(locked(relation), value, isCalled);
+        allocator.set(locked(relation), value, isCalled);
         if (isCalled) {
             given.put(sequence, value);
         }

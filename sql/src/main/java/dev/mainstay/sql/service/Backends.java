@@ -40,7 +40,7 @@ public interface Backends {
     boolean terminate(int processId);
 
     /// See `pg_stat_statements_reset()`.
-    void forgetStatements();
+    void resetStatementStatistics();
 
     /// Returns when this node began to serve, in microseconds since 2000-01-01 UTC.
     long startMicros();

@@ -62,7 +62,7 @@ public interface Cluster {
     void remove(String name);
 
     /// Has all members report a digest of their state at one log position, and waits for them.
-    List<Replica> verify(Duration patience);
+    List<MemberDigest> verify(Duration patience);
 
     /// Returns the latencies of the steps of commits on this node.
     List<Step> commitSteps();
@@ -88,7 +88,7 @@ public interface Cluster {
     byte[] askSessions(String member, byte[] question);
 
     /// Returns this node's host-based authentication rules, in order.
-    default List<SignOnRule> signOnRules() {
+    default List<HbaRuleRow> hbaRules() {
         return List.of();
     }
 
@@ -123,7 +123,7 @@ public interface Cluster {
             Addresses addresses,
             boolean votes,
             @Nullable Sender sender,
-            @Nullable Intake intake) {
+            @Nullable ReplicationProgress intake) {
 
         public boolean isUp() {
             return !role.equals("down");
@@ -142,7 +142,7 @@ public interface Cluster {
     /// @param isCopying whether it is fetching a checkpoint from the leader
     /// @param format the newest format that it reads
     /// @param rate null if it has not reported one
-    record Intake(
+    record ReplicationProgress(
             long flushedLsn,
             @Nullable Long flushLagMicros,
             long stalenessMillis,
@@ -171,7 +171,8 @@ public interface Cluster {
     ///
     /// @param digest null if the member has not responded
     /// @param isSame whether most members have the same digest; null if that is unknown
-    record Replica(String member, long index, @Nullable String digest, @Nullable Boolean isSame) {}
+    record MemberDigest(
+            String member, long index, @Nullable String digest, @Nullable Boolean isSame) {}
 
     /// The latency of one step of commits over the last minutes, in microseconds.
     record Step(String name, long count, long mean, long p99, long max) {}
@@ -209,7 +210,7 @@ public interface Cluster {
     record Change(byte[] key, byte @Nullable [] row, boolean isDeleted) {}
 
     /// A line of `pg_hba.conf`. If the line is invalid, all fields but `line` and `error` are null.
-    record SignOnRule(
+    record HbaRuleRow(
             int line,
             @Nullable String type,
             @Nullable List<String> databases,

@@ -11,10 +11,10 @@ public interface ReplicationSlots {
     ///
     /// @param lsn null while the slot retains nothing
     /// @param status the `wal_status`
-    record Shown(String name, @Nullable Long lsn, @Nullable String status) {}
+    record SlotStatus(String name, @Nullable Long lsn, @Nullable String status) {}
 
     /// Returns all slots in name order.
-    List<Shown> all();
+    List<SlotStatus> all();
 
     /// Creates a slot. Returns its LSN, or null if it does not retain history.
     ///

@@ -36,7 +36,7 @@ final class AlterNode implements MemberSettings {
             context.beginStatement(true);
             var _ =
                     context.engine()
-                            .define(
+                            .executeDdl(
                                     new StatementSource("", new RawStmt(statement, 0, 0)),
                                     context.work());
         } finally {
@@ -45,7 +45,7 @@ final class AlterNode implements MemberSettings {
         }
         var change = AuditedChange.of(statement);
         if (change != null) {
-            context.client.note(change);
+            context.client.audit(change);
         }
     }
 }

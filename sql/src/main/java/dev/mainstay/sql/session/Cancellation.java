@@ -43,7 +43,7 @@ final class Cancellation {
         isRunning = false;
     }
 
-    void ask(String why) {
+    void request(String why) {
         synchronized (this) {
             if (!isRunning) {
                 return;

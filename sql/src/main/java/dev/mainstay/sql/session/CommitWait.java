@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// that wait, and cancelling the wait does not undo it.
 final class CommitWait {
 
-    private static final long LOOK_NANOS = 50_000_000;
+    private static final long POLL_NANOS = 50_000_000;
 
     private final SessionContext context;
 
@@ -29,7 +29,7 @@ final class CommitWait {
 
     /// Returns the standbys that the current transaction must wait for, or null for none. Call it
     /// before the transaction ends, because SET LOCAL may have changed the settings.
-    @Nullable SyncStandbyRule wanted() {
+    @Nullable SyncStandbyRule requiredStandbys() {
         var level = context.state.durability();
         // The majority already exceeds these levels.
         if (level.equals("off") || level.equals("local")) {
@@ -40,7 +40,7 @@ final class CommitWait {
 
     /// Returns the author for an asynchronous commit, or null if the current transaction must wait
     /// for the majority.
-    SessionAsyncCommits.@Nullable Author hasty() {
+    SessionAsyncCommits.@Nullable Author asyncAuthor() {
         // A commit has no LSN to report before a majority has it.
         return context.state.durability().equals("off")
                         && !context.settings.isOn("ha.report_commit_lsn")
@@ -88,19 +88,19 @@ final class CommitWait {
             warn("canceling wait for synchronous replication due to user request");
         } finally {
             context.cancellation.end();
-            context.node.database().store().waitedForCopies(System.nanoTime() - begin);
+            context.node.database().store().recordStandbyWait(System.nanoTime() - begin);
         }
     }
 
     /// Waits for one polling interval, and returns whether the standbys have the commit.
     private boolean isDone(SyncStandbyRule copies) {
-        long end = System.nanoTime() + LOOK_NANOS;
+        long end = System.nanoTime() + POLL_NANOS;
         context.cancellation.checkReason();
-        context.node.look();
+        context.node.currentCatalog();
         return context.node
                 .database()
                 .store()
-                .awaitCopies(copies, () -> System.nanoTime() - end < 0);
+                .awaitStandbys(copies, () -> System.nanoTime() - end < 0);
     }
 
     private void warn(String message) {

@@ -45,7 +45,7 @@ final class CopyCommand {
         var charset = ClientEncodings.charset(context.settings.get("client_encoding"));
         var options = CopyOptions.of(statement.options(), statement.isFrom(), charset);
         context.beginStatement(true);
-        context.block.use();
+        context.block.markUsed();
         var name = statement.relation();
         if (name == null) {
             return copyOut(query(statement), options, compiled);
@@ -71,7 +71,7 @@ final class CopyCommand {
             checkTarget(table);
             var numbers = columns(statement, table).stream().map(Relation.Column::number).toList();
             AccessControl.checkInsert(context.view(), context.state.currentRole(), table, numbers);
-            if (context.transaction().relyOnTable(table.oid(), table.key().bytes())) {
+            if (context.transaction().lockTableForWriting(table.oid(), table.key().bytes())) {
                 context.renewView();
                 return table;
             }
@@ -277,7 +277,7 @@ final class CopyCommand {
                         compiled.source().text(), new RawStmt(query, raw.from(), raw.to()));
         var work = context.work();
         var prepared = context.engine().prepare(source, List.of(), work);
-        if (!prepared.givesRows()) {
+        if (!prepared.returnsRows()) {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED, "COPY query must have a RETURNING clause");
         }

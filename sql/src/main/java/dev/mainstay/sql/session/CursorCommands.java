@@ -30,7 +30,7 @@ final class CursorCommands {
             DeclareCursorStmt statement,
             CompiledStatement compiled,
             @Nullable Object[] arguments,
-            StatementDispatcher runner) {
+            StatementDispatcher dispatcher) {
         if (!statement.isHold() && !context.block.isOpen() && !context.isInside()) {
             throw TransactionCommands.notInBlock("DECLARE CURSOR");
         }
@@ -54,7 +54,7 @@ final class CursorCommands {
                         new Portal.Options(statement.isBinary(), statement.isHold(), isScroll),
                         context.portals.newNumber());
         context.portals.add(portal);
-        portal.start(runner.start(query, arguments));
+        portal.start(dispatcher.start(query, arguments));
         context.suspend(portal);
         return RunningStatement.done("DECLARE CURSOR");
     }

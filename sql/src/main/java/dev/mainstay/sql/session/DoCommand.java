@@ -30,14 +30,14 @@ final class DoCommand {
         if (!LANGUAGE.equals(language)) {
             throw SqlException.unsupported("DO in the language " + language);
         }
-        boolean isOneOfMany = context.isOneOfMany;
-        context.isOneOfMany = true;
+        boolean isOneOfMany = context.isInImplicitBlock;
+        context.isInImplicitBlock = true;
         context.beginStatement(true);
         var outer = context.enter(false);
         try {
             functions.run(String.valueOf(body));
         } finally {
-            context.isOneOfMany = isOneOfMany;
+            context.isInImplicitBlock = isOneOfMany;
             context.leave(outer);
         }
         return RunningStatement.done("DO");

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The seam between a session and the parser, analyzer, planner, executor and DDL. `SqlEngine`
 /// implements it in the package above, so that this package need not depend on those stages.
-/// Thread-safe: all session state is passed in as [Work]. Failures are `SqlException`s.
+/// Thread-safe: all session state is passed in as [StatementContext]. Failures are `SqlException`s.
 public interface Engine {
 
     /// The session state that one statement runs in. The statement has already begun in
     /// `transaction`.
-    record Work(
+    record StatementContext(
             Transaction transaction, SessionCatalog catalog, Env env, SessionSettings settings) {}
 
     /// Creates the services of a new session.
@@ -36,14 +36,14 @@ public interface Engine {
     List<StatementSource> parse(String text, Consumer<Notice> listener);
 
     /// A statement's text with the constants removed, and its `queryid`, for `pg_stat_statements`.
-    record Kind(long id, String text) {}
+    record Fingerprint(long id, String text) {}
 
-    Kind kindOf(StatementSource source);
+    Fingerprint fingerprint(StatementSource source);
 
     /// Analyzes and plans a statement that returns or changes rows.
     ///
     /// @param types the parameter types that the client specified; 0 for unspecified
-    default Prepared prepare(StatementSource source, List<Integer> types, Work work) {
+    default Prepared prepare(StatementSource source, List<Integer> types, StatementContext work) {
         return prepare(source, types, null, work);
     }
 
@@ -52,33 +52,36 @@ public interface Engine {
             StatementSource source,
             List<Integer> types,
             @Nullable VariableResolver variables,
-            Work work);
+            StatementContext work);
 
     /// Creates the context for evaluating expressions without a plan. The caller closes it.
     ///
     /// @param values the values of `$1`, `$2` and so on
-    Execution execution(@Nullable Object[] values, Work work);
+    Execution execution(@Nullable Object[] values, StatementContext work);
 
     /// Resolves a type name to its oid. Fails with 42704 if there is no such type.
-    int type(TypeName name, Work work);
+    int type(TypeName name, StatementContext work);
 
     /// Resolves a relation name. Fails with 42P01 if there is no such relation.
-    Relation relation(RangeVar name, Work work);
+    Relation relation(RangeVar name, StatementContext work);
 
     /// Evaluates expressions without column references, and applies assignment casts to the given
     /// types.
     @Nullable Object[] evaluate(
-            StatementSource source, List<Expression> expressions, List<Integer> types, Work work);
+            StatementSource source,
+            List<Expression> expressions,
+            List<Integer> types,
+            StatementContext work);
 
     /// Takes the table locks that a statement needs. Returns false if DDL has changed one of its
     /// tables since the snapshot.
     ///
     /// @param mayReadOld whether to ignore such a change of a table that is only read
-    boolean claim(Prepared prepared, boolean mayReadOld, Work work);
+    boolean lockTables(Prepared prepared, boolean mayReadOld, StatementContext work);
 
     /// Starts a planned statement. A statement without result columns returns an empty row for each
     /// row that it changed.
-    Rows run(Prepared prepared, @Nullable Object[] arguments, Work work);
+    Rows run(Prepared prepared, @Nullable Object[] arguments, StatementContext work);
 
     /// Inserts rows into a table for COPY FROM, and returns their count.
     ///
@@ -89,23 +92,26 @@ public interface Engine {
             List<Integer> columns,
             Rows rows,
             @Nullable Expression where,
-            Work work);
+            StatementContext work);
 
     /// Analyzes the WHERE clause of a COPY FROM, only to raise its errors.
-    void checkCondition(Relation table, Expression where, Work work);
+    void checkCondition(Relation table, Expression where, StatementContext work);
 
     /// Executes a DDL or maintenance statement. Returns the row count if the command tag has one,
     /// else -1.
-    long define(StatementSource source, Work work);
+    long executeDdl(StatementSource source, StatementContext work);
 
     /// Runs the ON COMMIT actions of temporary tables. Called before the commit, if there are such
     /// tables.
-    void finish(Work work);
+    void runOnCommitActions(StatementContext work);
 
     /// Executes EXPLAIN. Returns one string per line in text format, and a single string in the
     /// other formats.
     List<String> explain(
-            ExplainStmt statement, Prepared prepared, @Nullable Object[] arguments, Work work);
+            ExplainStmt statement,
+            Prepared prepared,
+            @Nullable Object[] arguments,
+            StatementContext work);
 
     /// A planned statement. Immutable, and shared between sessions.
     interface Prepared {
@@ -117,10 +123,10 @@ public interface Engine {
         List<Integer> parameterTypes();
 
         /// Returns the result columns. There are none for DML without RETURNING, and none for a
-        /// SELECT with an empty target list; [#givesRows] tells the two apart.
+        /// SELECT with an empty target list; [#returnsRows] tells the two apart.
         List<ResultColumn> columns();
 
-        boolean givesRows();
+        boolean returnsRows();
 
         /// Whether the statement reads the relation and writes nothing, so that it runs only as its
         /// rows are fetched.

@@ -8,7 +8,7 @@ import dev.mainstay.sql.ast.TableStmt.TruncateStmt;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.txn.Isolation;
-import dev.mainstay.sql.txn.Wait;
+import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.List;
 
@@ -38,7 +38,7 @@ final class FreshTable {
                                         table.oid(),
                                         table.key().bytes(),
                                         TableLockMode.EXCLUSIVE,
-                                        Wait.NEVER);
+                                        LockWait.NEVER);
         if (!isFree) {
             return table;
         }
@@ -47,7 +47,7 @@ final class FreshTable {
             return table;
         }
         var truncate = new TruncateStmt(List.of(name), false, DropBehavior.RESTRICT, true);
-        context.engine().define(source(new RawStmt(truncate, 0, 0)), context.work());
+        context.engine().executeDdl(source(new RawStmt(truncate, 0, 0)), context.work());
         context.beginStatement(true);
         return context.engine().relation(name, context.work());
     }

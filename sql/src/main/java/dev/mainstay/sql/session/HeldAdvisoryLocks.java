@@ -2,10 +2,10 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.AdvisoryLocks;
+import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.SessionLocks.Kept;
 import dev.mainstay.sql.txn.SessionLocks.Name;
-import dev.mainstay.sql.txn.Wait;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -50,7 +50,7 @@ final class HeldAdvisoryLocks implements AdvisoryLocks {
                 lock.name,
                 isShared,
                 isOnNode,
-                waits ? Wait.BLOCK : Wait.NEVER,
+                waits ? LockWait.BLOCK : LockWait.NEVER,
                 context.settings.limits().lockTimeoutMillis(),
                 context.cancellation::check)) {
             return false;

@@ -17,7 +17,7 @@ final class InitialSettings {
 
     private InitialSettings() {}
 
-    static void give(
+    static void apply(
             SessionSettings settings, CatalogView catalog, Role role, SessionClient client) {
         catalog.objects().stream()
                 .filter(RoleSettings.class::isInstance)
@@ -26,7 +26,7 @@ final class InitialSettings {
                 .filter(found ->
                         found.database() == 0 || found.database() == BuiltInObjects.DATABASE)
                 .sorted(Comparator.comparingInt(InitialSettings::weight))
-                .forEach(found -> give(settings, found.values(), client));
+                .forEach(found -> apply(settings, found.values(), client));
     }
 
     private static int weight(RoleSettings found) {
@@ -34,7 +34,7 @@ final class InitialSettings {
     }
 
     /// A setting that has become invalid causes a warning and does not prevent the login.
-    private static void give(
+    private static void apply(
             SessionSettings settings, Map<String, String> values, SessionClient client) {
         values.forEach((name, value) -> {
             try {

@@ -83,7 +83,7 @@ final class InterruptScope implements HeapUser.Owner {
                 : context.node
                         .timer()
                         .schedule(
-                                () -> context.cancellation.ask(Cancellation.BY_TIMEOUT),
+                                () -> context.cancellation.request(Cancellation.BY_TIMEOUT),
                                 millis,
                                 TimeUnit.MILLISECONDS);
     }

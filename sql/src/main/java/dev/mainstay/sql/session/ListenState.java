@@ -32,7 +32,7 @@ final class ListenState implements NotificationChannels {
     private long sentBytes;
 
     /// Whether the session is already subscribed to channels whose LISTEN has not committed yet.
-    private boolean isEarly;
+    private boolean hasUncommittedListen;
 
     ListenState(SessionContext context) {
         this.context = context;
@@ -111,7 +111,7 @@ final class ListenState implements NotificationChannels {
             }
         }
         if (soon.size() > channels.size()) {
-            isEarly = true;
+            hasUncommittedListen = true;
             context.node.broadcast().listen(context.inbox, soon);
         }
         if (!sent.isEmpty()) {
@@ -123,7 +123,7 @@ final class ListenState implements NotificationChannels {
     /// Applies the changes after the commit. The session receives its own notifications before
     /// ReadyForQuery.
     void commit() {
-        isEarly = false;
+        hasUncommittedListen = false;
         if (!changes.isEmpty()) {
             changes.forEach(this::apply);
             changes.clear();
@@ -148,8 +148,8 @@ final class ListenState implements NotificationChannels {
     }
 
     void rollback() {
-        if (isEarly) {
-            isEarly = false;
+        if (hasUncommittedListen) {
+            hasUncommittedListen = false;
             context.node.broadcast().listen(context.inbox, channels);
         }
         changes.clear();

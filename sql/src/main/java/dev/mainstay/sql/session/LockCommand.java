@@ -8,7 +8,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
-import dev.mainstay.sql.txn.Wait;
+import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.HashSet;
 import java.util.Set;
@@ -23,7 +23,7 @@ final class LockCommand {
     }
 
     RunningStatement run(LockStmt statement) {
-        if (!context.block.isOpen() && !context.isOneOfMany && !context.isInside()) {
+        if (!context.block.isOpen() && !context.isInImplicitBlock && !context.isInside()) {
             throw TransactionCommands.notInBlock("LOCK TABLE");
         }
         if (statement.mode() > TableLockMode.ROW_EXCLUSIVE) {
@@ -101,7 +101,7 @@ final class LockCommand {
             // A session on a standby takes no table locks.
             return;
         }
-        var wait = statement.nowait() ? Wait.NEVER : Wait.BLOCK;
+        var wait = statement.nowait() ? LockWait.NEVER : LockWait.BLOCK;
         if (!context.transaction().lockTable(relation.oid(), relation.key().bytes(), mode, wait)) {
             throw new SqlException(
                     SqlState.LOCK_NOT_AVAILABLE,

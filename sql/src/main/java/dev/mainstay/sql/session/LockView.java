@@ -46,9 +46,9 @@ final class LockView {
 
     List<Map<String, @Nullable Object>> rows() {
         var owners = sessions.database().lockOwners();
-        var locks = new ArrayList<>(owners.show());
+        var locks = new ArrayList<>(owners.list());
         if (reader != 0) {
-            locks.addAll(owners.showForeign(pid -> Sessions.nodeOf(pid) != sessions.node()));
+            locks.addAll(owners.listRemote(pid -> Sessions.nodeOf(pid) != sessions.node()));
         }
         var active = new TreeSet<Integer>();
         sessions.open().stream()

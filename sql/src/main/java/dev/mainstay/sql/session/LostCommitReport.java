@@ -17,24 +17,24 @@ final class LostCommitReport {
 
     /// Reports lost commits as `ha.on_lost_commit` says: by a warning, by an error instead of the
     /// result, or by terminating the session.
-    void give() {
-        var lost = context.block.early().takeLost();
+    void report() {
+        var lost = context.block.async().takeLost();
         if (lost.isEmpty()) {
             return;
         }
         switch (context.settings.get("ha.on_lost_commit")) {
-            case "error" -> throw told(SqlState.TRANSACTION_ROLLBACK, lost);
+            case "error" -> throw error(SqlState.TRANSACTION_ROLLBACK, lost);
             case "terminate" -> {
                 context.client.terminate();
-                throw told(SqlState.ADMIN_SHUTDOWN, lost);
+                throw error(SqlState.ADMIN_SHUTDOWN, lost);
             }
             default ->
                     context.client.sendNotice(
-                            new Notice(Notice.Severity.WARNING, told(SqlState.WARNING, lost)));
+                            new Notice(Notice.Severity.WARNING, error(SqlState.WARNING, lost)));
         }
     }
 
-    private static SqlException told(SqlState state, List<Long> lost) {
+    private static SqlException error(SqlState state, List<Long> lost) {
         var ids = lost.stream().map(Long::toUnsignedString).collect(Collectors.joining(", "));
         return new SqlException(
                         state,

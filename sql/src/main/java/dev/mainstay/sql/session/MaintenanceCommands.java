@@ -24,7 +24,7 @@ final class MaintenanceCommands {
 
     RunningStatement discard(DiscardStmt statement) {
         if (statement.target() == DiscardMode.ALL) {
-            if (context.block.isOpen() || context.isOneOfMany) {
+            if (context.block.isOpen() || context.isInImplicitBlock) {
                 throw new SqlException(
                         SqlState.ACTIVE_SQL_TRANSACTION,
                         "DISCARD ALL cannot run inside a transaction block");
@@ -44,7 +44,7 @@ final class MaintenanceCommands {
 
     /// Executes SET CONSTRAINTS. Constraints that become immediate are checked now.
     RunningStatement setConstraints(ConstraintsSetStmt statement) {
-        if (!context.block.isOpen() && !context.isOneOfMany && !context.isInside()) {
+        if (!context.block.isOpen() && !context.isInImplicitBlock && !context.isInside()) {
             context.warn(
                     SqlState.NO_ACTIVE_SQL_TRANSACTION,
                     "SET CONSTRAINTS can only be used in transaction blocks");

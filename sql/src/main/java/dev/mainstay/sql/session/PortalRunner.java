@@ -21,7 +21,7 @@ final class PortalRunner {
     private final SessionContext context;
     private final SessionClient client;
     private final StatementCompiler compiler;
-    private final StatementDispatcher runner;
+    private final StatementDispatcher dispatcher;
 
     /// How to retry the only Execute since the last Sync; null if there is nothing to retry.
     private @Nullable Retry retryAtSync;
@@ -32,7 +32,7 @@ final class PortalRunner {
     /// How to retry a transaction.
     ///
     /// @param position where the statement's output begins in the client's buffer
-    /// @param endings [SessionContext#endings] before the statement ran
+    /// @param endings [SessionContext#innerTransactionEnds] before the statement ran
     /// @param replay repeats the work that came before the step that failed
     private record Retry(long position, int endings, Runnable replay) {}
 
@@ -40,7 +40,7 @@ final class PortalRunner {
         this.context = context;
         this.client = context.client;
         this.compiler = context.compiler;
-        this.runner = context.dispatcher;
+        this.dispatcher = context.dispatcher;
     }
 
     /// Runs one statement of a simple Query.
@@ -48,7 +48,7 @@ final class PortalRunner {
         var statement = source.statement();
         Session.checkNotFailed(context, statement);
         boolean isAlone =
-                !context.isOneOfMany
+                !context.isInImplicitBlock
                         && context.block.state() == TransactionBlock.State.IDLE
                         && Session.isRepeatable(statement);
         runWithRetry(
@@ -66,7 +66,7 @@ final class PortalRunner {
     /// [Portals] because no later message can refer to it.
     private @Nullable String runUnnamed(StatementSource source) {
         context.block.start(context.env.statementMicros());
-        var timeout = context.supervision.startTimeout();
+        var timeout = context.interrupts.startTimeout();
         try {
             var portal =
                     newPortal(
@@ -75,14 +75,14 @@ final class PortalRunner {
                             Session.NO_ARGUMENTS,
                             RunningStatement.TEXT,
                             Portal.Options.NONE);
-            context.supervision.hold(portal);
+            context.interrupts.hold(portal);
             try {
                 return run(portal, 0, true);
             } finally {
                 portal.close();
             }
         } finally {
-            context.supervision.endTimeout(timeout);
+            context.interrupts.endTimeout(timeout);
         }
     }
 
@@ -167,7 +167,7 @@ final class PortalRunner {
         Session.checkNotFailed(context, statement);
         context.block.start(context.env.statementMicros());
         executions++;
-        context.isOneOfMany = executions > 1;
+        context.isInImplicitBlock = executions > 1;
         boolean isAlone =
                 executions == 1
                         && context.block.state() == TransactionBlock.State.IMPLICIT
@@ -191,11 +191,11 @@ final class PortalRunner {
     }
 
     private void runBound(Portal portal, long max) {
-        var timeout = context.supervision.startTimeout();
+        var timeout = context.interrupts.startTimeout();
         try {
             complete(run(portal, max, false), portal.compiled.source().statement());
         } finally {
-            context.supervision.endTimeout(timeout);
+            context.interrupts.endTimeout(timeout);
         }
     }
 
@@ -261,7 +261,7 @@ final class PortalRunner {
         if (compiled.prepared() != null && portal.statement != context.statement()) {
             context.beginStatement(compiled.proof());
         }
-        running = runner.start(compiled, portal.arguments);
+        running = dispatcher.start(compiled, portal.arguments);
         portal.start(running);
         return running;
     }
@@ -296,14 +296,14 @@ final class PortalRunner {
         client.complete(tag);
         var change = AuditedChange.of(statement);
         if (change != null) {
-            client.note(change);
+            client.audit(change);
         }
     }
 
     /// Adds a finished portal to `pg_stat_statements`.
     private void recordStatistics(Portal portal) {
         if (context.node.catalog().hasExtension(BuiltInObjects.STATEMENT_STATISTICS)) {
-            var kind = context.engine().kindOf(portal.compiled.source());
+            var kind = context.engine().fingerprint(portal.compiled.source());
             var statements = context.node.counters().statements;
             statements.add(context.state.currentRole(), kind, portal.spentNanos, portal.sentRows);
         }
@@ -316,7 +316,7 @@ final class PortalRunner {
     }
 
     private Retry retryFromHere(Runnable replay) {
-        return new Retry(client.position(), context.endings(), replay);
+        return new Retry(client.position(), context.innerTransactionEnds(), replay);
     }
 
     /// Runs a step. After a serialization failure, takes the output back, rolls back and repeats
@@ -328,7 +328,7 @@ final class PortalRunner {
                 return;
             } catch (SqlException e) {
                 if (retry == null
-                        || retry.endings != context.endings()
+                        || retry.endings != context.innerTransactionEnds()
                         || attempt == ATTEMPTS
                         || e.state() != SqlState.T_R_SERIALIZATION_FAILURE
                         || !client.rewind(retry.position)) {

@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
 final class Portals {
 
     private final Map<String, Portal> byName = new LinkedHashMap<>();
-    private long made;
+    private long created;
 
     /// The names of the portals that an error has closed. They are kept until the failed block
     /// ends.
     private final Set<String> failed = new HashSet<>();
 
     /// Returns the number of portals created so far.
-    long made() {
-        return made;
+    long created() {
+        return created;
     }
 
     long newNumber() {
-        return made++;
+        return created++;
     }
 
     /// Adds a portal. Only the unnamed portal may replace an existing one.

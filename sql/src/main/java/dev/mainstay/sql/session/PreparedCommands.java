@@ -16,13 +16,13 @@ final class PreparedCommands {
 
     private final SessionContext context;
     private final StatementCompiler compiler;
-    private final StatementDispatcher runner;
+    private final StatementDispatcher dispatcher;
 
     PreparedCommands(
-            SessionContext context, StatementCompiler compiler, StatementDispatcher runner) {
+            SessionContext context, StatementCompiler compiler, StatementDispatcher dispatcher) {
         this.context = context;
         this.compiler = compiler;
-        this.runner = runner;
+        this.dispatcher = dispatcher;
     }
 
     RunningStatement prepare(PrepareStmt statement, StatementSource source) {
@@ -75,7 +75,7 @@ final class PreparedCommands {
                         ? Session.NO_ARGUMENTS
                         : context.engine()
                                 .evaluate(source, statement.params(), types, context.work());
-        return runner.start(named.compiled, arguments);
+        return dispatcher.start(named.compiled, arguments);
     }
 
     RunningStatement deallocate(DeallocateStmt statement) {

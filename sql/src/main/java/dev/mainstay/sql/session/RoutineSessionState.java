@@ -56,11 +56,11 @@ final class RoutineSessionState implements CallEnvironment {
     }
 
     private <T extends @Nullable Object> T asOwner(Routine routine, Inner<T> code) {
-        int before = context.state.lend(routine.owner());
+        int before = context.state.overrideRole(routine.owner());
         try {
             return withSettings(routine, code);
         } finally {
-            context.state.lend(before);
+            context.state.overrideRole(before);
         }
     }
 

@@ -50,17 +50,17 @@ public final class Session implements AutoCloseable {
 
     /// Checks that the role may connect, and applies the session's initial settings.
     ///
-    /// @param said the parameters of the client's startup message
-    public void begin(CatalogView catalog, Role role, Map<String, String> said) {
+    /// @param startupParameters the parameters of the client's startup message
+    public void begin(CatalogView catalog, Role role, Map<String, String> startupParameters) {
         checkAdmitted(catalog, role);
-        InitialSettings.give(context.settings, catalog, role, client);
+        InitialSettings.apply(context.settings, catalog, role, client);
         try {
             context.state.checkRole(catalog, context.settings.get("role"));
         } catch (SqlException e) {
             context.settings.setDefaultUnchecked("role", "none");
             context.warn(e.state(), String.valueOf(e.getMessage()));
         }
-        said.forEach(context.settings::setDefault);
+        startupParameters.forEach(context.settings::setDefault);
         context.state.checkRole(catalog, context.settings.get("role"));
         if (context.login.serverPort() != 0) {
             context.settings.setDefaultUnchecked(
@@ -110,7 +110,7 @@ public final class Session implements AutoCloseable {
     /// control.
     public void query(String text) {
         try {
-            context.supervision.run(() -> run(text));
+            context.interrupts.run(() -> run(text));
         } catch (SqlException e) {
             throw e.placedIn(text);
         }
@@ -118,15 +118,15 @@ public final class Session implements AutoCloseable {
 
     private void run(String text) {
         activity.run(text);
-        context.lost.give();
+        context.lostCommits.report();
         context.portals.remove("");
         context.statements.remove("");
         var sources =
-                context.supervision.timed(() -> context.engine().parse(text, client::sendNotice));
+                context.interrupts.timed(() -> context.engine().parse(text, client::sendNotice));
         if (sources.isEmpty()) {
             client.completeEmpty();
         }
-        context.isOneOfMany = sources.size() > 1;
+        context.isInImplicitBlock = sources.size() > 1;
         for (int i = 0; i < sources.size(); i++) {
             portals.runSimple(sources.get(i), i == sources.size() - 1);
         }
@@ -137,7 +137,7 @@ public final class Session implements AutoCloseable {
     /// @param types the oids of the parameter types; 0 or missing where unspecified
     public void parse(String name, String text, List<Integer> types) {
         try {
-            context.supervision.runTimed(() -> prepare(name, text, types));
+            context.interrupts.runTimed(() -> prepare(name, text, types));
         } catch (SqlException e) {
             throw e.placedIn(text);
         }
@@ -172,7 +172,7 @@ public final class Session implements AutoCloseable {
     public void bind(String portal, String statement, BoundArguments arguments, short[] formats) {
         activity.run(null);
         var named = context.statements.get(statement);
-        context.supervision.runTimed(
+        context.interrupts.runTimed(
                 () -> portals.bind(portal, named, statement, arguments, formats));
     }
 
@@ -203,8 +203,8 @@ public final class Session implements AutoCloseable {
             return;
         }
         activity.run(portal.compiled.source().text());
-        context.lost.give();
-        context.supervision.run(() -> portals.execute(portal, max));
+        context.lostCommits.report();
+        context.interrupts.run(() -> portals.execute(portal, max));
     }
 
     public void closeStatement(String name) {
@@ -217,19 +217,19 @@ public final class Session implements AutoCloseable {
 
     /// Commits the implicit transaction, at Sync or at the end of a simple Query.
     public void sync() {
-        context.supervision.run(portals::sync);
+        context.interrupts.run(portals::sync);
     }
 
     /// Handles an error: rolls back an implicit transaction, or marks the block as failed. Returns
     /// the error to send to the client.
     public SqlException fail(SqlException error) {
-        var explained = context.confirm(context.supervision.explain(error));
+        var explained = context.verifyError(context.interrupts.explain(error));
         context.node.counters().failed(explained);
         portals.forgetAttempt();
         try {
             context.fail();
         } finally {
-            context.supervision.end();
+            context.interrupts.end();
         }
         if (context.locks.mustEndSession()) {
             terminate();
@@ -246,18 +246,18 @@ public final class Session implements AutoCloseable {
     /// Returns the error with which the node has terminated this session for lack of memory, or
     /// null.
     public @Nullable SqlException eviction() {
-        return context.supervision.eviction();
+        return context.interrupts.eviction();
     }
 
     /// Marks the session as waiting for its client.
     public void idle() {
-        context.isOneOfMany = false;
+        context.isInImplicitBlock = false;
         activity.idle();
         NodeHeap.OF_PROCESS.done();
     }
 
     /// Returns the idle timeout that applies now, in milliseconds; 0 for no limit.
-    public long patienceMillis() {
+    public long idleTimeoutMillis() {
         var limits = context.settings.limits();
         return context.block.state() == TransactionBlock.State.IDLE
                 ? limits.idleSessionMillis()
@@ -266,12 +266,12 @@ public final class Session implements AutoCloseable {
 
     /// Cancels the running statement, if there is one. Any thread.
     public void cancel() {
-        context.cancellation.ask(Cancellation.BY_USER);
+        context.cancellation.request(Cancellation.BY_USER);
     }
 
     /// Terminates the session as soon as possible. Any thread.
     public void terminate() {
-        context.cancellation.ask(Cancellation.BY_USER);
+        context.cancellation.request(Cancellation.BY_USER);
         client.terminate();
     }
 
@@ -283,12 +283,12 @@ public final class Session implements AutoCloseable {
     }
 
     /// Runs the checks of [SessionWatchdog].
-    void oversee(CatalogView catalog) {
-        var oversight = new SessionWatchdog(context);
-        if (oversight.mustEnd(catalog)) {
+    void runWatchdog(CatalogView catalog) {
+        var watchdog = new SessionWatchdog(context);
+        if (watchdog.mustEnd(catalog)) {
             terminate();
         } else {
-            oversight.lookAtAge();
+            watchdog.checkSnapshotAge();
         }
     }
 
@@ -366,7 +366,7 @@ public final class Session implements AutoCloseable {
     public void close() {
         // Every step runs even if an earlier one fails. They run from last to first.
         try (AutoCloseable _ = () -> context.node.forget(context.processId);
-                AutoCloseable _ = context.supervision::close;
+                AutoCloseable _ = context.interrupts::close;
                 AutoCloseable _ = () -> context.node.counters().closed(activity);
                 AutoCloseable _ = context.listening::close;
                 AutoCloseable _ = context.sessionLocks::close;

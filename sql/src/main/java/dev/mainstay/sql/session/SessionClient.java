@@ -22,7 +22,7 @@ public interface SessionClient {
     void complete(String tag);
 
     /// Reports a completed change for the audit log.
-    default void note(AuditedChange change) {}
+    default void audit(AuditedChange change) {}
 
     /// Sends EmptyQueryResponse.
     void completeEmpty();

@@ -8,13 +8,13 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.routine.CallStack;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.SessionServices;
-import dev.mainstay.sql.session.Engine.Work;
+import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.InternalCommits;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.SessionLocks;
-import dev.mainstay.sql.txn.StatementViews;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionSnapshots;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -46,16 +46,16 @@ final class SessionContext {
     final SessionLocks sessionLocks;
     final ListenState listening;
     final NotificationQueue inbox;
-    final InterruptScope supervision;
+    final InterruptScope interrupts;
     final SessionServices sessionServices;
     final EngineServices engineServices;
     final StatementCompiler compiler;
     final StatementDispatcher dispatcher;
     private final CommitWait commitWait = new CommitWait(this);
-    final LostCommitReport lost = new LostCommitReport(this);
+    final LostCommitReport lostCommits = new LostCommitReport(this);
 
     /// Whether the current statement shares an implicit transaction with other statements.
-    boolean isOneOfMany;
+    boolean isInImplicitBlock;
 
     private long statement;
 
@@ -65,7 +65,7 @@ final class SessionContext {
     /// Whether a non-volatile function is running, which must use its caller's snapshot.
     private boolean isViewFixed;
 
-    private int endings;
+    private int innerTransactionEnds;
     private int functions;
 
     final CallStack calls = new CallStack();
@@ -77,7 +77,7 @@ final class SessionContext {
     private long unproven = -1;
 
     /// The number of portals created before the current transaction.
-    private long madeBefore;
+    private long portalsBefore;
 
     SessionContext(Sessions node, int processId, Login login, int loginRole, SessionClient client) {
         this.node = node;
@@ -106,11 +106,11 @@ final class SessionContext {
                         listening,
                         new SessionViews(this),
                         this::transaction,
-                        (function, detail) -> client.note(new AuditedChange(function, detail)),
+                        (function, detail) -> client.audit(new AuditedChange(function, detail)),
                         new SessionSignals(this),
                         new AlterNode(this));
         this.engineServices = node.engine().services(env);
-        this.supervision = new InterruptScope(this);
+        this.interrupts = new InterruptScope(this);
         this.compiler = new StatementCompiler(this);
         this.dispatcher = new StatementDispatcher(this, compiler);
     }
@@ -140,8 +140,8 @@ final class SessionContext {
             return;
         }
         statement++;
-        if (block.awaitOwn(needed == ReadProof.FIRST, cancellation::check)) {
-            lost.give();
+        if (block.awaitAsyncCommits(needed == ReadProof.FIRST, cancellation::check)) {
+            lostCommits.report();
         }
         // A function's snapshot need only be as new as that of its calling statement.
         var proof = !isInside ? needed : isProvenSince ? ReadProof.NONE : ReadProof.FIRST;
@@ -152,7 +152,7 @@ final class SessionContext {
 
     /// Returns the error to send to the client. If the statement ran with an unproven snapshot,
     /// first makes sure that a stale snapshot did not cause the error.
-    SqlException confirm(SqlException error) {
+    SqlException verifyError(SqlException error) {
         var transaction = block.begun();
         boolean isUnproven = unproven == statement;
         unproven = -1;
@@ -192,7 +192,7 @@ final class SessionContext {
     /// The state of a calling statement, which [#leave] restores.
     record Outer(
             Transaction transaction,
-            StatementViews.Outer view,
+            TransactionSnapshots.Outer view,
             CatalogView catalog,
             long statement,
             boolean isInside,
@@ -205,9 +205,14 @@ final class SessionContext {
         var present = transaction();
         var outer =
                 new Outer(
-                        present, present.views().enter(), view(), statement, isInside, isViewFixed);
+                        present,
+                        present.snapshots().enter(),
+                        view(),
+                        statement,
+                        isInside,
+                        isViewFixed);
         isInside = true;
-        if (isFixed && block.awaitOwn(true, cancellation::check)) {
+        if (isFixed && block.awaitAsyncCommits(true, cancellation::check)) {
             // Only a caller that reads nothing itself gets here; any other has already waited.
             env.begin(block.beginStatement(ReadProof.NONE));
         }
@@ -219,13 +224,13 @@ final class SessionContext {
         isInside = outer.isInside;
         isViewFixed = outer.isViewFixed;
         statement = outer.statement;
-        outer.transaction.views().leave(outer.view);
+        outer.transaction.snapshots().leave(outer.view);
         env.overrideCatalog(outer.catalog);
     }
 
     /// Executes COMMIT or ROLLBACK inside a procedure or DO block, and starts a new transaction.
     void endInside(boolean isCommit) {
-        endings++;
+        innerTransactionEnds++;
         if (isCommit) {
             commit();
         } else {
@@ -237,8 +242,8 @@ final class SessionContext {
 
     /// Returns how many transactions were ended inside statements. Such a statement cannot be
     /// retried.
-    int endings() {
-        return endings;
+    int innerTransactionEnds() {
+        return innerTransactionEnds;
     }
 
     /// Whether a function is running. Unlike a procedure, a function may not end the transaction.
@@ -264,7 +269,7 @@ final class SessionContext {
         // Volatile functions take new snapshots, and time has passed since the last proof.
         isProvenSince &= isInside;
         if (!portal.isHeld() && portal.snapshot != null && portal.statement != statement) {
-            transaction().views().resume(portal.snapshot);
+            transaction().snapshots().resume(portal.snapshot);
             portal.statement = ++statement;
         }
     }
@@ -277,14 +282,14 @@ final class SessionContext {
     void expire(long untilMicros) {
         statement++;
         if (portals.expire(untilMicros)) {
-            node.database().expire(transaction());
+            node.database().expireSnapshots(transaction());
         }
     }
 
     /// Saves a portal's snapshot, because other statements may run before the portal continues.
     void suspend(Portal portal) {
         if (!portal.isHeld() && !portal.isAtEnd() && !portal.isExpired()) {
-            portal.snapshot = transaction().views().keep();
+            portal.snapshot = transaction().snapshots().keep();
             portal.statement = statement;
         }
     }
@@ -304,12 +309,12 @@ final class SessionContext {
 
     void commit() {
         boolean hasWritten = block.hasWritten();
-        var copies = hasWritten ? commitWait.wanted() : null;
-        var asyncAuthor = hasWritten ? commitWait.hasty() : null;
-        long made = portals.made();
+        var copies = hasWritten ? commitWait.requiredStandbys() : null;
+        var asyncAuthor = hasWritten ? commitWait.asyncAuthor() : null;
+        long made = portals.created();
         try {
             portals.commit();
-            TemporarySchema.finish(this);
+            TemporarySchema.runOnCommitActions(this);
 
             var begun = block.begun();
             if (begun != null && !begun.deferred().isEmpty()) {
@@ -324,13 +329,13 @@ final class SessionContext {
             listening.write();
             block.commit(asyncAuthor);
         } catch (RuntimeException | Error e) {
-            portals.rollbackTo(madeBefore);
+            portals.rollbackTo(portalsBefore);
             block.rollback();
             listening.rollback();
             throw e;
         } finally {
             locks.endTransaction();
-            madeBefore = made;
+            portalsBefore = made;
         }
         node.counters().commits.increment();
         listening.commit();
@@ -349,7 +354,7 @@ final class SessionContext {
             block.rollback();
             locks.endTransaction();
             listening.rollback();
-            madeBefore = portals.made();
+            portalsBefore = portals.created();
         }
     }
 
@@ -376,8 +381,8 @@ final class SessionContext {
     }
 
     /// Returns the session state to pass to the [Engine].
-    Work work() {
-        return new Work(transaction(), catalog, env, settings);
+    StatementContext work() {
+        return new StatementContext(transaction(), catalog, env, settings);
     }
 
     Transaction transaction() {

@@ -22,7 +22,7 @@ final class SessionRoutineHost implements RoutineHost {
 
     private final SessionContext context;
     private final StatementCompiler compiler;
-    private final StatementDispatcher runner;
+    private final StatementDispatcher dispatcher;
     private int savepoints;
     private long numbers;
 
@@ -30,10 +30,10 @@ final class SessionRoutineHost implements RoutineHost {
     private final List<SuspendedQuery> open = new ArrayList<>();
 
     SessionRoutineHost(
-            SessionContext context, StatementCompiler compiler, StatementDispatcher runner) {
+            SessionContext context, StatementCompiler compiler, StatementDispatcher dispatcher) {
         this.context = context;
         this.compiler = compiler;
-        this.runner = runner;
+        this.dispatcher = dispatcher;
     }
 
     /// The compiled form that an embedded statement caches.
@@ -74,7 +74,7 @@ final class SessionRoutineHost implements RoutineHost {
         }
         // Rows that are read later must not see later changes of the variables.
         @Nullable Object[] values = isLasting ? bindings.values().clone() : bindings.values();
-        var running = runner.start(compiled, values);
+        var running = dispatcher.start(compiled, values);
         boolean isQuery = command.statement().stmt() instanceof SelectStmt;
         boolean isChange = running.isCounted() && !isQuery;
         if (running.columns() == null) {
@@ -154,7 +154,7 @@ final class SessionRoutineHost implements RoutineHost {
     public Savepoint savepoint() {
         // No client can write such a name.
         var name = "\0" + ++savepoints;
-        context.block.savepoint(name, context.portals.made(), context.listening.mark());
+        context.block.savepoint(name, context.portals.created(), context.listening.mark());
         return new Savepoint() {
             @Override
             public void release() {

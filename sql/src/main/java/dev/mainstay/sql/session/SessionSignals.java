@@ -36,7 +36,7 @@ final class SessionSignals implements BackendSignals {
 
     private List<Map<String, @Nullable Object>> ask(@Nullable String member, String question) {
         if (member == null) {
-            return SessionViews.answer(context.node, question);
+            return SessionViews.rowsFor(context.node, question);
         }
         var told = context.env.engine().cluster().askSessions(member, question.getBytes(UTF_8));
         if (told.length == 0) {
@@ -48,7 +48,7 @@ final class SessionSignals implements BackendSignals {
     }
 
     /// Executes a request from [#send]. Returns one row if the session was found.
-    static List<Map<String, @Nullable Object>> obey(Sessions sessions, String question) {
+    static List<Map<String, @Nullable Object>> handle(Sessions sessions, String question) {
         var words = question.split(" ", -1);
         if (words.length != 2 || !words[1].matches("[0-9]{1,10}")) {
             return List.of();

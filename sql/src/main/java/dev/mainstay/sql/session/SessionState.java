@@ -35,17 +35,17 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     /// A role as it was when the session assumed it. The settings hold only names, which may later
     /// refer to other roles.
-    private record Taken(int oid, boolean wasSuperuser) {}
+    private record AssumedRole(int oid, boolean wasSuperuser) {}
 
-    private final Taken signedOn;
+    private final AssumedRole loggedIn;
 
     /// The assumed roles, by the values that `session_authorization` and `role` have had.
-    private final Map<String, Taken> users = new HashMap<>();
+    private final Map<String, AssumedRole> users = new HashMap<>();
 
-    private final Map<String, Taken> roles = new HashMap<>();
+    private final Map<String, AssumedRole> roles = new HashMap<>();
 
     /// The role that overrides the current role (see [#runAs]); 0 for none.
-    private int lent;
+    private int roleOverride;
 
     private boolean isRestricted;
 
@@ -54,7 +54,7 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     SessionState(SessionContext context) {
         this.context = context;
-        this.signedOn = new Taken(context.loginRole, context.login.isSuperuser());
+        this.loggedIn = new AssumedRole(context.loginRole, context.login.isSuperuser());
     }
 
     @Override
@@ -76,18 +76,18 @@ final class SessionState implements Backend, SessionSettings.Session {
                 : new Address(host, isServer ? login.serverPort() : login.port());
     }
 
-    private Taken user() {
-        return users.getOrDefault(context.settings.get("session_authorization"), signedOn);
+    private AssumedRole user() {
+        return users.getOrDefault(context.settings.get("session_authorization"), loggedIn);
     }
 
-    private Taken chosen() {
+    private AssumedRole chosen() {
         var role = roles.get(context.settings.get("role"));
         return role == null ? user() : role;
     }
 
     @Override
     public int currentRole() {
-        return lent != 0 ? lent : chosen().oid();
+        return roleOverride != 0 ? roleOverride : chosen().oid();
     }
 
     @Override
@@ -128,18 +128,18 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public void runAs(int role, Runnable work) {
-        int before = lend(role);
+        int before = overrideRole(role);
         try {
             work.run();
         } finally {
-            lend(before);
+            overrideRole(before);
         }
     }
 
     /// Overrides the current role, or ends the override with 0. Returns the previous override.
-    int lend(int role) {
-        int before = lent;
-        lent = role;
+    int overrideRole(int role) {
+        int before = roleOverride;
+        roleOverride = role;
         return before;
     }
 
@@ -178,7 +178,7 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public boolean hasTransactionId() {
-        return context.transaction().isNumbered();
+        return context.transaction().hasId();
     }
 
     @Override
@@ -206,12 +206,12 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public long snapshotLsn() {
-        return context.transaction().views().seenLsn();
+        return context.transaction().snapshots().lsn();
     }
 
     @Override
     public String exportSnapshot() {
-        return context.block.export();
+        return context.block.exportSnapshot();
     }
 
     @Override
@@ -306,12 +306,12 @@ final class SessionState implements Backend, SessionSettings.Session {
                 return value;
             }
             case "ha.idempotency_key" -> {
-                repeat(value, isLocal);
+                setIdempotencyKey(value, isLocal);
                 return value;
             }
             case "role" -> {
                 if (!isRestoring) {
-                    checkNotLent("role");
+                    checkNotOverridden("role");
                     checkRole(value);
                 }
                 return value;
@@ -344,14 +344,14 @@ final class SessionState implements Backend, SessionSettings.Session {
         }
     }
 
-    private void repeat(String key, boolean isLocal) {
+    private void setIdempotencyKey(String key, boolean isLocal) {
         if (!isLocal && !key.isEmpty()) {
             throw new SqlException(
                             SqlState.INVALID_PARAMETER_VALUE,
                             "ha.idempotency_key names one transaction only")
                     .withHint("Use SET LOCAL after BEGIN.");
         }
-        if (context.block.repeat(key)) {
+        if (context.block.setIdempotencyKey(key)) {
             context.warn(
                     SqlState.WARNING,
                     "the transaction \""
@@ -379,8 +379,8 @@ final class SessionState implements Backend, SessionSettings.Session {
     }
 
     /// Keeps a SECURITY DEFINER function from assuming the role of its caller.
-    private void checkNotLent(String parameter) {
-        if (lent != 0) {
+    private void checkNotOverridden(String parameter) {
+        if (roleOverride != 0) {
             throw denied(
                     "cannot set parameter \"" + parameter + "\" within security-definer function");
         }
@@ -403,14 +403,14 @@ final class SessionState implements Backend, SessionSettings.Session {
         if (user == null || !new RolePrivileges(catalog, user).canSetRole(wanted.oid())) {
             throw denied("permission denied to set role \"" + name + "\"");
         }
-        roles.put(name, new Taken(wanted.oid(), wanted.isSuperuser()));
+        roles.put(name, new AssumedRole(wanted.oid(), wanted.isSuperuser()));
     }
 
     /// Executes SET SESSION AUTHORIZATION, which also resets SET ROLE.
     ///
     /// @param name empty for the user who logged in
     private String authorization(String name, boolean isLocal) {
-        checkNotLent("session_authorization");
+        checkNotOverridden("session_authorization");
         if (name.isEmpty()) {
             users.remove(context.login.user());
             restoreRole(null, isLocal);
@@ -418,10 +418,10 @@ final class SessionState implements Backend, SessionSettings.Session {
         }
         context.beginStatement(true);
         var wanted = role(context.view(), name);
-        if (!signedOn.wasSuperuser() && wanted.oid() != signedOn.oid()) {
+        if (!loggedIn.wasSuperuser() && wanted.oid() != loggedIn.oid()) {
             throw denied("permission denied to set session authorization \"" + name + "\"");
         }
-        users.put(name, new Taken(wanted.oid(), wanted.isSuperuser()));
+        users.put(name, new AssumedRole(wanted.oid(), wanted.isSuperuser()));
         restoreRole(NONE, isLocal);
         return name;
     }

@@ -48,10 +48,10 @@ final class SessionViews implements ServerRows {
             case "pg_cursors" -> cursors();
             case "pg_prepared_statements" -> preparedStatements();
             case "pg_stat_activity" -> completed(activities(context.node));
-            case "ha.activity" -> completed(ofAll("pg_stat_activity"));
-            case "ha.locks" -> ofAll("pg_locks");
+            case "ha.activity" -> completed(fromAllMembers("pg_stat_activity"));
+            case "ha.locks" -> fromAllMembers("pg_locks");
             case "ha.pg_stat_statements" -> visible(context.node.counters().statements.rows());
-            case "ha.stat_statements" -> visible(ofAll("pg_stat_statements"));
+            case "ha.stat_statements" -> visible(fromAllMembers("pg_stat_statements"));
             case "pg_stat_ssl" -> encryption();
             case "pg_stat_archiver" ->
                     List.of(Map.of("archived_count", 0L, "failed_count", 0L, RESET, started()));
@@ -110,23 +110,23 @@ final class SessionViews implements ServerRows {
     }
 
     /// Serves another member's request about this node's sessions.
-    static byte[] tell(Sessions sessions, byte[] question) {
-        return MemberRows.encode(answer(sessions, new String(question, StandardCharsets.UTF_8)));
+    static byte[] serveRequest(Sessions sessions, byte[] question) {
+        return MemberRows.encode(rowsFor(sessions, new String(question, StandardCharsets.UTF_8)));
     }
 
     /// Returns the rows for a request; none if this build does not know the request.
-    static List<Map<String, @Nullable Object>> answer(Sessions sessions, String question) {
+    static List<Map<String, @Nullable Object>> rowsFor(Sessions sessions, String question) {
         return switch (question) {
             case "pg_stat_activity" -> activities(sessions);
             case "pg_locks" -> new LockView(sessions, 0).rows();
             case "pg_stat_statements" -> sessions.counters().statements.shortRows();
-            default -> SessionSignals.obey(sessions, question);
+            default -> SessionSignals.handle(sessions, question);
         };
     }
 
     /// Collects a view's rows from all members. A member that does not respond gets one row with
     /// only its name.
-    private List<Map<String, @Nullable Object>> ofAll(String relation) {
+    private List<Map<String, @Nullable Object>> fromAllMembers(String relation) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         var cluster = context.env.engine().cluster();
         var answers = cluster.askSessions(relation.getBytes(StandardCharsets.UTF_8));
@@ -178,8 +178,8 @@ final class SessionViews implements ServerRows {
     private List<Map<String, @Nullable Object>> completed(
             List<Map<String, @Nullable Object>> rows) {
         var self = context.view().role(context.state.currentRole());
-        var rights = self == null ? null : new RolePrivileges(context.view(), self);
-        boolean seesAll = rights != null && rights.hasPrivilegesOf(READ_ALL_STATS);
+        var privileges = self == null ? null : new RolePrivileges(context.view(), self);
+        boolean seesAll = privileges != null && privileges.hasPrivilegesOf(READ_ALL_STATS);
         for (var row : rows) {
             var role = roleOf(row, context.view());
             if (role != null) {
@@ -187,7 +187,8 @@ final class SessionViews implements ServerRows {
                 row.put("usename", role.name());
             }
             row.put("client_addr", address((String) row.get("client_addr")));
-            boolean isOwn = rights != null && role != null && rights.hasPrivilegesOf(role.oid());
+            boolean isOwn =
+                    privileges != null && role != null && privileges.hasPrivilegesOf(role.oid());
             if (!seesAll && !isOwn && row.containsKey("pid")) {
                 row.keySet().retainAll(SEEN_BY_ALL);
                 row.put("query", "<insufficient privilege>");
@@ -207,17 +208,17 @@ final class SessionViews implements ServerRows {
     /// Hides the query texts of users whose sessions the current user may not see.
     private List<Map<String, @Nullable Object>> visible(List<Map<String, @Nullable Object>> rows) {
         var self = context.view().role(context.state.currentRole());
-        var rights = self == null ? null : new RolePrivileges(context.view(), self);
+        var privileges = self == null ? null : new RolePrivileges(context.view(), self);
         for (var row : rows) {
             if (!row.containsKey("query")) {
                 continue;
             }
             row.put("dbid", (long) BuiltInObjects.DATABASE);
             boolean isOwn =
-                    rights != null
+                    privileges != null
                             && row.get("userid") instanceof Long role
-                            && rights.hasPrivilegesOf(role.intValue());
-            if (!isOwn && (rights == null || !rights.hasPrivilegesOf(READ_ALL_STATS))) {
+                            && privileges.hasPrivilegesOf(role.intValue());
+            if (!isOwn && (privileges == null || !privileges.hasPrivilegesOf(READ_ALL_STATS))) {
                 row.remove("queryid");
                 row.put("query", "<insufficient privilege>");
             }

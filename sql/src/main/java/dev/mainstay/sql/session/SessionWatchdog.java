@@ -30,21 +30,22 @@ final class SessionWatchdog {
 
     /// Cancels a query whose snapshot is too old, and expires the snapshots of an idle session. A
     /// statement in a transaction that writes, such as a long COPY, may finish.
-    void lookAtAge() {
+    void checkSnapshotAge() {
         var old = tooOld();
         if (old == null) {
             return;
         }
-        boolean isReadingIt = hasOneState(old) || context.cancellation.ageNanos() > limitNanos();
-        if (isReadingIt && !old.isNumbered()) {
-            context.cancellation.ask(SnapshotTooOld.MESSAGE);
+        boolean isReadingIt =
+                hasFixedSnapshot(old) || context.cancellation.ageNanos() > limitNanos();
+        if (isReadingIt && !old.hasId()) {
+            context.cancellation.request(SnapshotTooOld.MESSAGE);
         }
         context.client.ifIdle(this::expire);
     }
 
     /// Whether all statements share one snapshot. Otherwise the old snapshot may belong to a cursor
     /// that was closed long ago.
-    private static boolean hasOneState(Transaction transaction) {
+    private static boolean hasFixedSnapshot(Transaction transaction) {
         return transaction.isolation() != Isolation.READ_COMMITTED;
     }
 
@@ -65,7 +66,7 @@ final class SessionWatchdog {
         if (transaction == null) {
             return null;
         }
-        long age = transaction.views().ageNanos();
+        long age = transaction.snapshots().ageNanos();
         return age > limitNanos() ? transaction : null;
     }
 
@@ -74,7 +75,7 @@ final class SessionWatchdog {
         var old = tooOld();
         if (old != null) {
             long begun = SessionClock.micros() - TimeUnit.NANOSECONDS.toMicros(limitNanos());
-            context.expire(hasOneState(old) ? Long.MAX_VALUE : begun);
+            context.expire(hasFixedSnapshot(old) ? Long.MAX_VALUE : begun);
         }
     }
 }

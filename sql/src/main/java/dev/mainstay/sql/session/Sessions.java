@@ -88,7 +88,7 @@ public final class Sessions implements Backends, AutoCloseable {
     }
 
     private int roleOf(String user) {
-        var role = look().role(user);
+        var role = currentCatalog().role(user);
         return role == null ? 0 : role.oid();
     }
 
@@ -116,7 +116,7 @@ public final class Sessions implements Backends, AutoCloseable {
 
     /// Returns this node's newest catalog, outside of any session. This also refreshes the settings
     /// of ALTER SYSTEM.
-    public CatalogSnapshot look() {
+    public CatalogSnapshot currentCatalog() {
         var transaction = database.begin(Isolation.READ_COMMITTED, true, 0);
         try {
             transaction.beginStatement(false);
@@ -162,23 +162,23 @@ public final class Sessions implements Backends, AutoCloseable {
 
     /// Runs the [SessionWatchdog] on all sessions. Called periodically, by one thread that may
     /// block.
-    public void oversee() {
+    public void runWatchdog() {
         var present = List.copyOf(open.values());
         if (!present.isEmpty()) {
-            var now = look();
+            var now = currentCatalog();
             written.add(System.nanoTime(), database.store().lsn());
-            present.forEach(session -> session.oversee(now));
+            present.forEach(session -> session.runWatchdog(now));
         }
     }
 
-    /// Only for the thread of [#oversee].
+    /// Only for the thread of [#runWatchdog].
     LsnTimeline written() {
         return written;
     }
 
     /// Returns this node's value of an integer setting, in the setting's unit.
     public long setting(String name) {
-        look();
+        currentCatalog();
         return SettingRules.number(name, catalog.system());
     }
 
@@ -186,7 +186,7 @@ public final class Sessions implements Backends, AutoCloseable {
     public Duration drainTimeout() {
         if (!open.isEmpty()) {
             try {
-                look();
+                currentCatalog();
             } catch (SqlException _) {
                 // The last known value applies.
             }
@@ -216,8 +216,8 @@ public final class Sessions implements Backends, AutoCloseable {
     }
 
     /// Serves another member's request about these sessions; see [Cluster#askSessions].
-    public byte[] tell(byte[] question) {
-        return SessionViews.tell(this, question);
+    public byte[] serveRequest(byte[] question) {
+        return SessionViews.serveRequest(this, question);
     }
 
     @Override
@@ -250,7 +250,7 @@ public final class Sessions implements Backends, AutoCloseable {
     }
 
     @Override
-    public void forgetStatements() {
+    public void resetStatementStatistics() {
         counters.statements.clear();
     }
 

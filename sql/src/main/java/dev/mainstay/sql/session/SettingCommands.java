@@ -53,7 +53,7 @@ final class SettingCommands {
             var setting = SettingList.find(show.name());
             if (setting != null && setting.context() == Setting.Context.SIGHUP) {
                 // Another session may have changed the setting with ALTER SYSTEM.
-                context.node.look();
+                context.node.currentCatalog();
             }
             var value = context.settings.show(show.name());
             if (value == null) {
@@ -68,7 +68,7 @@ final class SettingCommands {
 
     RunningStatement set(VariableSetStmt statement) {
         boolean isAlone =
-                !context.block.isOpen() && !context.isOneOfMany && !context.isInFunction();
+                !context.block.isOpen() && !context.isInImplicitBlock && !context.isInFunction();
         if (statement.isLocal() && isAlone) {
             context.warn(
                     SqlState.NO_ACTIVE_SQL_TRANSACTION,
@@ -112,7 +112,7 @@ final class SettingCommands {
                     "SET TRANSACTION can only be used in transaction blocks");
         }
         if (name.equals("TRANSACTION SNAPSHOT")) {
-            context.block.adopt(texts(name, statement.args()).getFirst());
+            context.block.importSnapshot(texts(name, statement.args()).getFirst());
             return;
         }
         for (var option : statement.options()) {

@@ -149,7 +149,7 @@ final class StatementCompiler {
             case ExplainStmt explain -> ExplainCommand.columns(explain);
             case DeclareCursorStmt _ -> null;
             case CallStmt _ when prepared.columns().isEmpty() -> null;
-            default -> prepared.givesRows() ? prepared.columns() : null;
+            default -> prepared.returnsRows() ? prepared.columns() : null;
         };
     }
 
@@ -197,7 +197,7 @@ final class StatementCompiler {
             return true;
         }
         boolean isFixed = block.isSnapshotFixed() || context.isViewFixed();
-        if (!context.engine().claim(prepared, isFixed, context.work())) {
+        if (!context.engine().lockTables(prepared, isFixed, context.work())) {
             context.checkCanReplan();
             return false;
         }

@@ -80,7 +80,7 @@ final class StatementDispatcher {
     private RunningStatement query(
             CompiledStatement compiled, PreparableStmt statement, @Nullable Object[] arguments) {
         var plan = planOf(compiled);
-        context.block.use();
+        context.block.markUsed();
         if (!plan.isReadOnly()) {
             context.block.checkWritable(CommandTag.of(statement));
         }
@@ -116,7 +116,7 @@ final class StatementDispatcher {
             if (context.block.isSnapshotKept() && !context.block.isSnapshotFixed()) {
                 context.beginStatement(true);
             }
-            context.block.use();
+            context.block.markUsed();
         }
     }
 
@@ -177,14 +177,15 @@ final class StatementDispatcher {
         if (mustBeAlone(statement)) {
             checkAlone(tag);
         }
-        if (!context.block.isStandby() || !TemporarySchema.isAllThatChanges(context, statement)) {
+        if (!context.block.isStandby()
+                || !TemporarySchema.changesOnlyTemporary(context, statement)) {
             checkMayDefine(statement, tag);
         }
         context.beginStatement(true);
-        context.block.use();
+        context.block.markUsed();
         long rows;
         try {
-            rows = context.engine().define(definition(compiled.source()), context.work());
+            rows = context.engine().executeDdl(definition(compiled.source()), context.work());
         } finally {
             context.env.forgetCatalog();
         }
@@ -222,7 +223,7 @@ final class StatementDispatcher {
     }
 
     private void checkAlone(String tag) {
-        if (context.block.isOpen() || context.isOneOfMany) {
+        if (context.block.isOpen() || context.isInImplicitBlock) {
             throw new SqlException(
                     SqlState.ACTIVE_SQL_TRANSACTION,
                     tag + " cannot run inside a transaction block");

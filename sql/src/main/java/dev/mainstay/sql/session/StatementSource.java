@@ -12,7 +12,7 @@ public record StatementSource(String text, RawStmt raw) {
     }
 
     /// Returns the statement's own part of the text.
-    public String own() {
+    public String statementText() {
         return text.substring(raw.from(), raw.to()).strip();
     }
 }

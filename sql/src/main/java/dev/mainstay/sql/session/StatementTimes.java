@@ -17,9 +17,9 @@ final class StatementTimes {
     private static final int TOLD_CHARACTERS_MAX = 500;
     private static final double MILLI = 1e6;
 
-    private record Whose(int role, long id) {}
+    private record UserQuery(int role, long id) {}
 
-    private final Map<Whose, Sums> all = new HashMap<>();
+    private final Map<UserQuery, Sums> all = new HashMap<>();
     private long characters;
 
     /// The totals of one user and query id. Times are in milliseconds.
@@ -50,8 +50,8 @@ final class StatementTimes {
         }
     }
 
-    synchronized void add(int role, Engine.Kind kind, long nanos, long rows) {
-        var whose = new Whose(role, kind.id());
+    synchronized void add(int role, Engine.Fingerprint kind, long nanos, long rows) {
+        var whose = new UserQuery(role, kind.id());
         var sums = all.get(whose);
         if (sums == null) {
             var text = kind.text();

@@ -31,7 +31,7 @@ final class SuspendedQuery implements Rows {
         var kept = new SuspendedQuery(source, transaction);
         kept.fill(BATCH);
         if (!kept.isOver) {
-            kept.view = transaction.views().keep();
+            kept.view = transaction.snapshots().keep();
         }
         return kept;
     }
@@ -43,12 +43,12 @@ final class SuspendedQuery implements Rows {
     /// Reads all remaining rows, because the procedure is about to end its transaction.
     void readAll() {
         while (!isOver && view != null) {
-            var present = transaction.views().enter();
+            var present = transaction.snapshots().enter();
             try {
-                transaction.views().resume(view);
+                transaction.snapshots().resume(view);
                 fill(Integer.MAX_VALUE);
             } finally {
-                transaction.views().leave(present);
+                transaction.snapshots().leave(present);
             }
         }
     }
@@ -73,12 +73,12 @@ final class SuspendedQuery implements Rows {
     @Override
     public @Nullable Object @Nullable [] next() {
         if (next == batch.size() && !isOver && view != null) {
-            var present = transaction.views().enter();
+            var present = transaction.snapshots().enter();
             try {
-                transaction.views().resume(view);
+                transaction.snapshots().resume(view);
                 fill(BATCH);
             } finally {
-                transaction.views().leave(present);
+                transaction.snapshots().leave(present);
             }
         }
         return next < batch.size() ? batch.get(next++) : null;

@@ -24,7 +24,7 @@ final class TemporarySchema {
 
     /// Whether a statement creates or changes only temporary relations, so that a session on a
     /// standby may run it.
-    static boolean isAllThatChanges(SessionContext context, Statement statement) {
+    static boolean changesOnlyTemporary(SessionContext context, Statement statement) {
         return switch (statement) {
             case TableStmt.CreateStmt create -> isTemporary(create.relation());
             case TableStmt.CreateTableAsStmt create -> isTemporary(create.into().rel());
@@ -65,7 +65,7 @@ final class TemporarySchema {
     }
 
     /// Runs the ON COMMIT actions of temporary tables.
-    static void finish(SessionContext context) {
+    static void runOnCommitActions(SessionContext context) {
         if (context.catalog.onCommitActions().isEmpty() || context.block.begun() == null) {
             return;
         }
@@ -73,7 +73,7 @@ final class TemporarySchema {
         try {
             context.transaction().deferred().set(null, false);
             context.env.setQuiet(true);
-            context.engine().finish(context.work());
+            context.engine().runOnCommitActions(context.work());
         } catch (RuntimeException | Error e) {
             context.block.rollback();
             throw e;
@@ -122,7 +122,8 @@ final class TemporarySchema {
         context.env.setQuiet(true);
         try {
             context.engine()
-                    .define(new StatementSource("", new RawStmt(statement, 0, 0)), context.work());
+                    .executeDdl(
+                            new StatementSource("", new RawStmt(statement, 0, 0)), context.work());
         } finally {
             context.env.setQuiet(false);
             context.env.forgetCatalog();

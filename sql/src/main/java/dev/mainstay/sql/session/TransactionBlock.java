@@ -57,7 +57,7 @@ final class TransactionBlock {
 
     private State state = State.IDLE;
 
-    /// The attempt under the transaction's idempotency key; see [#repeat].
+    /// The attempt under the transaction's idempotency key; see [#setIdempotencyKey].
     private @Nullable IdempotentAttempt attempt;
 
     private Modes modes = new Modes("read committed", false, false);
@@ -71,7 +71,7 @@ final class TransactionBlock {
 
     private final ReadMode readMode;
 
-    private final SessionAsyncCommits early = new SessionAsyncCommits();
+    private final SessionAsyncCommits async = new SessionAsyncCommits();
 
     private long committedLsn;
     private boolean isUsed;
@@ -80,7 +80,7 @@ final class TransactionBlock {
     private boolean hasSnapshot;
 
     /// Whether `committedLsn` may not cover the session's asynchronous commits yet.
-    private boolean isEarly;
+    private boolean isLsnPending;
 
     TransactionBlock(
             Database database,
@@ -136,7 +136,7 @@ final class TransactionBlock {
             startMicros = nowMicros;
             isUsed = false;
             hasSnapshot = false;
-            early.beginTransaction();
+            async.beginTransaction();
             settings.begin();
             state = State.IMPLICIT;
         }
@@ -149,57 +149,57 @@ final class TransactionBlock {
 
     /// Before a statement that reads, waits until the session's asynchronous commits are visible.
     /// Returns whether it had to wait.
-    boolean awaitOwn(boolean isProven, Runnable check) {
-        if (!early.isUnderWay() || !(isProven || level() != Isolation.READ_COMMITTED)) {
+    boolean awaitAsyncCommits(boolean isProven, Runnable check) {
+        if (!async.isInFlight() || !(isProven || level() != Isolation.READ_COMMITTED)) {
             return false;
         }
-        early.await(check);
+        async.await(check);
         return true;
     }
 
-    SessionAsyncCommits early() {
-        return early;
+    SessionAsyncCommits async() {
+        return async;
     }
 
     /// Begins a statement in the transaction. A snapshot that the isolation level keeps is always
     /// proven fresh, since a later statement may read from it.
     Transaction beginStatement(ReadProof proof) {
-        var present = transaction();
+        var current = transaction();
         long timeout = settings.limits().lockTimeoutMillis();
         if (timeout != lockTimeoutMillis) {
             lockTimeoutMillis = timeout;
-            present.setLockTimeout(timeout);
+            current.setLockTimeout(timeout);
         }
         var recency = readMode.recency(isLocal);
-        present.setRecency(recency);
+        current.setRecency(recency);
         // A session that chose to read without the leader does not ask it for locks either.
         boolean hasLeader = recency.mode() == Recency.Mode.STRICT || !database.store().isStandby();
-        present.tables().setLocksReads(!isLocal && !isStandby() && hasLeader);
+        current.tables().setLocksReads(!isLocal && !isStandby() && hasLeader);
         if (!hasSnapshot) {
-            present.tables().deferSnapshot();
+            current.tables().deferSnapshot();
         }
         boolean isKept = level() != Isolation.READ_COMMITTED;
         boolean mayAssume =
                 proof == ReadProof.AT_COMMIT && !isKept && recency.mode() == Recency.Mode.STRICT;
-        if (!mayAssume || !database.leaderSnapshots().beginStatement(present)) {
-            present.beginStatement(isKept || proof != ReadProof.NONE);
+        if (!mayAssume || !database.leaderSnapshots().beginStatement(current)) {
+            current.beginStatement(isKept || proof != ReadProof.NONE);
         }
 
-        return present;
+        return current;
     }
 
     /// Returns an LSN that covers all commits of this session; 0 if there was none.
     long committedLsn() {
-        if (isEarly) {
-            early.await(() -> {});
+        if (isLsnPending) {
+            async.await(() -> {});
             committedLsn = database.store().lsn();
-            isEarly = false;
+            isLsnPending = false;
         }
         return committedLsn;
     }
 
     /// Records that a query has run, which fixes the transaction's modes.
-    void use() {
+    void markUsed() {
         isUsed = true;
         hasSnapshot = true;
     }
@@ -219,21 +219,21 @@ final class TransactionBlock {
     }
 
     Transaction transaction() {
-        var present = transaction;
-        if (present == null) {
+        var current = transaction;
+        if (current == null) {
             // A read-only transaction may write temporary tables; checkWritable guards the others.
             boolean isReadOnly = modes.isReadOnly() && level() == Isolation.SERIALIZABLE;
             lockTimeoutMillis = settings.limits().lockTimeoutMillis();
-            present = database.begin(level(), isReadOnly, lockTimeoutMillis, session);
-            transaction = present;
+            current = database.begin(level(), isReadOnly, lockTimeoutMillis, session);
+            transaction = current;
         }
-        return present;
+        return current;
     }
 
     /// Whether the transaction has written or has an id.
     boolean hasWritten() {
-        var present = transaction;
-        return present != null && present.isNumbered();
+        var current = transaction;
+        return current != null && current.hasId();
     }
 
     /// Returns the transaction, or null if it has not begun. Any thread.
@@ -279,7 +279,7 @@ final class TransactionBlock {
     }
 
     /// Executes SET TRANSACTION SNAPSHOT.
-    void adopt(String name) {
+    void importSnapshot(String name) {
         checkUnused("SET TRANSACTION SNAPSHOT must be called before any query");
         if (level() == Isolation.READ_COMMITTED) {
             throw new SqlException(
@@ -289,19 +289,19 @@ final class TransactionBlock {
         }
         // The transaction may have begun just to read the catalog.
         restart();
-        if (!database.adopt(transaction(), name)) {
+        if (!database.importSnapshot(transaction(), name)) {
             throw new SqlException(
                     SqlState.INVALID_PARAMETER_VALUE,
                     "invalid snapshot identifier: \"" + name + "\"");
         }
-        use();
+        markUsed();
     }
 
-    String export() {
+    String exportSnapshot() {
         if (!savepoints.isEmpty()) {
             throw active("cannot export a snapshot from a subtransaction");
         }
-        return database.export(transaction());
+        return database.exportSnapshot(transaction());
     }
 
     void setDeferrable(boolean isDeferrable) {
@@ -325,11 +325,11 @@ final class TransactionBlock {
 
     /// Discards a transaction that began before its modes were set and has done nothing yet.
     private void restart() {
-        var present = transaction;
-        if (present != null && !isUsed && savepoints.isEmpty()) {
+        var current = transaction;
+        if (current != null && !isUsed && savepoints.isEmpty()) {
             transaction = null;
             hasSnapshot = false;
-            database.rollback(present);
+            database.rollback(current);
         }
     }
 
@@ -366,9 +366,9 @@ final class TransactionBlock {
     }
 
     void release(String name) {
-        int place = find(name);
-        modes = savepoints.get(place).modes();
-        while (savepoints.size() > place) {
+        int index = find(name);
+        modes = savepoints.get(index).modes();
+        while (savepoints.size() > index) {
             savepoints.removeLast();
         }
     }
@@ -376,14 +376,14 @@ final class TransactionBlock {
     /// Executes ROLLBACK TO. Returns the number of portals at the savepoint; the caller closes
     /// later ones.
     long rollbackTo(String name) {
-        int place = find(name);
-        while (savepoints.size() > place + 1) {
+        int index = find(name);
+        while (savepoints.size() > index + 1) {
             savepoints.removeLast();
         }
-        var savepoint = savepoints.get(place);
+        var savepoint = savepoints.get(index);
         transaction().rollbackTo(savepoint.mark());
         advisory.rollbackTo(savepoint.advisory());
-        settings.rollbackTo(place);
+        settings.rollbackTo(index);
         savepoint.undo().run();
         modes = savepoint.modes();
         // An exception block of PL/pgSQL sets savepoints without BEGIN.
@@ -407,27 +407,27 @@ final class TransactionBlock {
 
     /// Sets the transaction's idempotency key, and returns whether that key was committed before.
     /// Outside a block the key is ignored, since it would cover only the SET.
-    boolean repeat(String key) {
+    boolean setIdempotencyKey(String key) {
         attempt = key.isEmpty() || !isOpen() ? null : database.attempt(key);
         return attempt != null && attempt.isCommitted();
     }
 
     /// Returns the attempt, or null if there is no key or ROLLBACK TO has undone its SET.
     private @Nullable IdempotentAttempt attempt() {
-        var present = attempt;
-        return present != null && present.key().equals(settings.get("ha.idempotency_key"))
-                ? present
+        var current = attempt;
+        return current != null && current.key().equals(settings.get("ha.idempotency_key"))
+                ? current
                 : null;
     }
 
     /// @param asyncAuthor null for a synchronous commit
     void commit(SessionAsyncCommits.@Nullable Author asyncAuthor) {
-        var present = attempt() == null ? transaction : transaction();
+        var current = attempt() == null ? transaction : transaction();
         try {
-            if (present != null) {
-                commit(present, asyncAuthor);
+            if (current != null) {
+                commit(current, asyncAuthor);
                 committedLsn = database.store().lsn();
-                isEarly = early.isUnderWay();
+                isLsnPending = async.isInFlight();
             }
             settings.commit();
         } catch (RuntimeException | Error e) {
@@ -438,27 +438,27 @@ final class TransactionBlock {
         }
     }
 
-    private void commit(Transaction present, SessionAsyncCommits.@Nullable Author asyncAuthor) {
+    private void commit(Transaction current, SessionAsyncCommits.@Nullable Author asyncAuthor) {
         long timeout = settings.limits().commitTimeoutMillis();
-        if (attempt() == null && (asyncAuthor != null || early.isUsed())) {
-            database.commit(present, early, asyncAuthor, timeout);
+        if (attempt() == null && (asyncAuthor != null || async.isUsed())) {
+            database.commit(current, async, asyncAuthor, timeout);
             return;
         }
         try {
-            early.await(present::checkCancelled);
-            early.checkNothingLost();
+            async.await(current::checkCancelled);
+            async.checkNothingLost();
         } catch (RuntimeException | Error e) {
-            database.rollback(present);
+            database.rollback(current);
             throw e;
         }
-        database.commit(present, attempt(), timeout);
+        database.commit(current, attempt(), timeout);
     }
 
     void rollback() {
-        var present = transaction;
+        var current = transaction;
         try {
-            if (present != null) {
-                database.rollback(present);
+            if (current != null) {
+                database.rollback(current);
             }
         } finally {
             if (state != State.IDLE) {
@@ -485,12 +485,12 @@ final class TransactionBlock {
     /// Marks the block as failed, and at once releases the locks taken since its last savepoint.
     void fail() {
         state = State.FAILED;
-        var present = transaction;
-        if (present != null && savepoints.isEmpty()) {
+        var current = transaction;
+        if (current != null && savepoints.isEmpty()) {
             transaction = null;
-            database.rollback(present);
-        } else if (present != null) {
-            present.unlockSince(savepoints.getLast().mark());
+            database.rollback(current);
+        } else if (current != null) {
+            current.unlockSince(savepoints.getLast().mark());
         }
         advisory.rollbackTo(savepoints.isEmpty() ? 0 : savepoints.getLast().advisory());
     }

@@ -92,7 +92,7 @@ final class TransactionCommands {
     private RunningStatement savepoint(@Nullable String name) {
         checkBlock("SAVEPOINT");
         context.block.savepoint(
-                String.valueOf(name), context.portals.made(), context.listening.mark());
+                String.valueOf(name), context.portals.created(), context.listening.mark());
         return RunningStatement.done("SAVEPOINT");
     }
 

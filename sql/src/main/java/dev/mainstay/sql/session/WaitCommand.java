@@ -26,7 +26,7 @@ final class WaitCommand {
     static final List<ResultColumn> COLUMNS =
             List.of(new ResultColumn("status", Types.get(Oids.TEXT)));
 
-    private static final long LOOK_NANOS = 500_000;
+    private static final long POLL_NANOS = 500_000;
     private static final String PRIMARY = "primary_flush";
 
     private final SessionContext context;
@@ -133,7 +133,7 @@ final class WaitCommand {
                 return timedOut(target, now, options);
             }
             context.cancellation.check();
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
         }
     }
 

@@ -42,7 +42,7 @@ final class ClusterTables {
     }
 
     private static void hbaRules(SystemScan request) {
-        for (var rule : cluster(request).signOnRules()) {
+        for (var rule : cluster(request).hbaRules()) {
             var cells = new SystemRowBuilder(9).int4(rule.line()).text(rule.type());
             array(cells, rule.databases());
             array(cells, rule.users());

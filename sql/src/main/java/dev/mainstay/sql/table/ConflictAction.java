@@ -8,7 +8,7 @@ import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.txn.Isolation;
-import dev.mainstay.sql.txn.Strength;
+import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ final class ConflictAction {
     private final Transaction transaction;
 
     /// As in PostgreSQL, the columns of SET choose the lock, whether or not their values change.
-    private final @Nullable Strength lock;
+    private final @Nullable RowLockMode lock;
 
     private final Evaluator[] values;
     private final @Nullable Evaluator condition;
@@ -31,7 +31,9 @@ final class ConflictAction {
         this.writer = writer;
         transaction = execution.transaction();
         var strength =
-                writer.layout().hasKeyAmong(plan.updated()) ? Strength.REMOVAL : Strength.REWRITE;
+                writer.layout().hasKeyAmong(plan.updated())
+                        ? RowLockMode.REMOVAL
+                        : RowLockMode.REWRITE;
         lock = plan.isUpdate() ? strength : null;
         values = Evaluators.compile(plan.values(), execution);
         condition =
@@ -53,7 +55,10 @@ final class ConflictAction {
         transaction
                 .writerLocks()
                 .unlockForWriting(
-                        key, lock == Strength.REMOVAL ? Strength.UPDATE : Strength.NO_KEY_UPDATE);
+                        key,
+                        lock == RowLockMode.REMOVAL
+                                ? RowLockMode.UPDATE
+                                : RowLockMode.NO_KEY_UPDATE);
     }
 
     /// Throws 40001 if the conflicting row is newer than the transaction's fixed snapshot.

@@ -7,7 +7,7 @@ import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.txn.Row;
+import dev.mainstay.sql.txn.StoredRow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,11 +29,11 @@ final class CurrentTables {
     private final Map<Integer, Descriptor> read = new HashMap<>();
 
     /// A descriptor as it was read during `command`.
-    private record Descriptor(int command, Row stored, Relation table) {}
+    private record Descriptor(int command, StoredRow stored, Relation table) {}
 
     CurrentTables(Execution execution) {
         this.execution = execution;
-        catalogCommand = execution.transaction().seenCommand();
+        catalogCommand = execution.transaction().currentCommand();
     }
 
     /// Returns the table's current descriptor, or null if the table was dropped.

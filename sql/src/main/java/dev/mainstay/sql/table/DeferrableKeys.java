@@ -7,9 +7,9 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.row.KeyBuilder;
-import dev.mainstay.sql.txn.Strength;
+import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ final class DeferrableKeys {
         if (keys.isConstrained(values)) {
             // The first writer of a key keeps it: the check of a later writer waits for this lock.
             var prefix = keys.prefix(new KeyBuilder(), values, values.length).toByteArray();
-            var _ = execution.transaction().lock(prefix, Strength.UPDATE, Wait.NEVER);
+            var _ = execution.transaction().lock(prefix, RowLockMode.UPDATE, LockWait.NEVER);
             // The table may be altered while the check waits, since that leaves these entries as
             // they are.
             checks.queueCheck(constraint(keys.index()), 0, () -> check(keys, values));
@@ -58,10 +58,10 @@ final class DeferrableKeys {
     private void check(IndexKeys keys, @Nullable Object[] values) {
         var transaction = execution.transaction();
         var from = keys.prefix(new KeyBuilder(), values, values.length).toByteArray();
-        transaction.lock(from, Strength.UPDATE, Wait.BLOCK);
+        transaction.lock(from, RowLockMode.UPDATE, LockWait.BLOCK);
         for (var rows = firstTwoRows(from); rows.size() > 1; ) {
             rows.forEach(row ->
-                    transaction.writerLocks().awaitOwnerOfKey(row.bytes(), Strength.KEY_SHARE));
+                    transaction.writerLocks().awaitOwnerOfKey(row.bytes(), RowLockMode.KEY_SHARE));
             var left = firstTwoRows(from);
             if (left.equals(rows)) {
                 throw violations.duplicate(keys.index(), values);

@@ -7,7 +7,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.ForeignKeyAction;
-import dev.mainstay.sql.txn.Strength;
+import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.ValueIdentity;
@@ -84,7 +84,7 @@ final class ForeignKeyChecks {
 
     private void beginWriting(Object writer, Relation table) {
         var transaction = execution.transaction();
-        if (!transaction.relyOnTable(table.oid(), table.key().bytes())) {
+        if (!transaction.lockTableForWriting(table.oid(), table.key().bytes())) {
             throw CurrentTables.changed(table);
         }
         transaction.tables().beginWriting(writer, table.oid());
@@ -260,7 +260,8 @@ final class ForeignKeyChecks {
     boolean isReferredTo(Relation child, Constraint constraint, @Nullable Object[] values) {
         // The table may have lost an index meanwhile.
         var now = Objects.requireNonNull(currentTables.find(child.oid()));
-        return !children.find(new Reference(now, constraint), values, Strength.KEY_SHARE).isEmpty();
+        return !children.find(new Reference(now, constraint), values, RowLockMode.KEY_SHARE)
+                .isEmpty();
     }
 
     static Relation.ForeignKey foreign(Reference reference) {
@@ -302,7 +303,7 @@ final class ForeignKeyChecks {
         transaction.tables().endWriting(children);
         writers.clear();
         runAll(triggers);
-        transaction.settleLocks();
+        transaction.awaitPipelinedLocks();
         transaction.tables().endWriting(this);
     }
 

@@ -5,7 +5,7 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.kind.LockStrength;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.Recheck;
-import dev.mainstay.sql.txn.Strength;
+import dev.mainstay.sql.txn.RowLockMode;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ final class LockedRows implements Rows {
 
     private final Rows input;
     private final List<RowLock> locks = new ArrayList<>();
-    private final List<Strength> strengths = new ArrayList<>();
+    private final List<RowLockMode> strengths = new ArrayList<>();
     private final List<Recheck.Table> tables;
     private final RecheckRun recheck;
 
@@ -33,12 +33,12 @@ final class LockedRows implements Rows {
         recheck = new RecheckRun(plan.recheck(), locks, execution);
     }
 
-    private static Strength strength(LockStrength clause) {
+    private static RowLockMode strength(LockStrength clause) {
         return switch (clause) {
-            case UPDATE -> Strength.UPDATE;
-            case NO_KEY_UPDATE -> Strength.NO_KEY_UPDATE;
-            case SHARE -> Strength.SHARE;
-            case KEY_SHARE -> Strength.KEY_SHARE;
+            case UPDATE -> RowLockMode.UPDATE;
+            case NO_KEY_UPDATE -> RowLockMode.NO_KEY_UPDATE;
+            case SHARE -> RowLockMode.SHARE;
+            case KEY_SHARE -> RowLockMode.KEY_SHARE;
         };
     }
 

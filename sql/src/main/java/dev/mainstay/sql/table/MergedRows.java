@@ -10,7 +10,7 @@ import dev.mainstay.sql.kind.LockWaitPolicy;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.txn.Strength;
+import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,7 +103,8 @@ final class MergedRows implements Rows {
         }
         boolean isDelete = step.plan.command() == Query.Command.DELETE;
         boolean isWritten =
-                switch (lock.lockAndRecord(read, isDelete ? Strength.REMOVAL : Strength.REWRITE)) {
+                switch (lock.lockAndRecord(
+                        read, isDelete ? RowLockMode.REMOVAL : RowLockMode.REWRITE)) {
                     case UNCHANGED -> write(step, read);
                     case CHANGED -> mergeAgain(recheck.run(read), read);
                     case DELETED, BUSY -> mergeAgain(null, read);
@@ -179,7 +180,7 @@ final class MergedRows implements Rows {
     }
 
     private SqlException affectedTwice(TriggerEvent event) {
-        return transaction.hasCodeWritten(lock.key())
+        return transaction.wasWrittenByNestedCode(lock.key())
                 ? TableWriter.changedByTrigger(event)
                 : new SqlException(
                                 SqlState.CARDINALITY_VIOLATION,

@@ -9,7 +9,7 @@ import dev.mainstay.sql.kind.LockWaitPolicy;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.txn.Strength;
+import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +29,7 @@ final class ModifiedRows implements Rows {
     private final Evaluator[] values;
     private final Evaluator[] returning;
     private final RowLock lock;
-    private final Strength strength;
+    private final RowLockMode strength;
     private final @Nullable PrefetchedRows ahead;
     private final @Nullable ConflictAction conflict;
     private final @Nullable TableTriggers triggers;
@@ -61,7 +61,7 @@ final class ModifiedRows implements Rows {
                         && !(triggers != null
                                 && triggers.hasBeforeUpdateOfRow()
                                 && writer.layout().hasKeyAmong(plan.updated()));
-        strength = isRewrite ? Strength.REWRITE : Strength.REMOVAL;
+        strength = isRewrite ? RowLockMode.REWRITE : RowLockMode.REMOVAL;
         ahead =
                 isInsert
                         ? null
@@ -181,7 +181,7 @@ final class ModifiedRows implements Rows {
             now[plan.updated()[i] - 1] = values[i].value(row, Evaluator.NO_ROW);
         }
         if (!writer.layout().hasSameKeys(before, now) && !lock.upgradeForKeyChange()) {
-            return change(read, lock.lockNewest(read, Strength.REMOVAL));
+            return change(read, lock.lockNewest(read, RowLockMode.REMOVAL));
         }
         lock.recordVersion();
         return evaluateReturning(update(lock.key(), before, now), row);
@@ -202,7 +202,7 @@ final class ModifiedRows implements Rows {
         if (triggers != null) {
             triggers.checkSelfModified(key);
         }
-        if ((triggers == null && transaction.hasCodeWritten(key))
+        if ((triggers == null && transaction.wasWrittenByNestedCode(key))
                 || transaction.moves().endsInCode(key)) {
             throw TableWriter.changedByTrigger(
                     plan.command() == Query.Command.DELETE

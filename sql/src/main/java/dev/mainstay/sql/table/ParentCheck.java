@@ -7,8 +7,8 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.row.KeyBuilder;
-import dev.mainstay.sql.txn.Strength;
-import dev.mainstay.sql.txn.Wait;
+import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -99,7 +99,7 @@ final class ParentCheck {
         var transaction = execution.transaction();
         if (transaction.getNewest(entry) == null) {
             // An open insert of the parent is not waited for. This brings a follower up to date.
-            transaction.awaitLock(entry, Strength.EXISTENCE);
+            transaction.awaitLock(entry, RowLockMode.EXISTENCE);
             if (transaction.getNewest(entry) == null) {
                 return false;
             }
@@ -110,7 +110,7 @@ final class ParentCheck {
         var row = index.index().holdsRows() ? entry : null;
         while (true) {
             if (row != null) {
-                transaction.lock(row, Strength.KEY_SHARE, Wait.BLOCK);
+                transaction.lock(row, RowLockMode.KEY_SHARE, LockWait.BLOCK);
             }
             var found = transaction.getNewest(entry);
             if (found == null) {

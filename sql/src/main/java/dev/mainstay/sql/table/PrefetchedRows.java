@@ -1,7 +1,7 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.txn.Strength;
+import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +14,12 @@ final class PrefetchedRows {
 
     private final Rows input;
     private final int keyColumn;
-    private final Strength strength;
+    private final RowLockMode strength;
     private final Transaction transaction;
     private final ArrayDeque<@Nullable Object[]> rows = new ArrayDeque<>();
 
     /// @param keyColumn the position of the stored key in an input row
-    PrefetchedRows(Rows input, int keyColumn, Strength strength, Transaction transaction) {
+    PrefetchedRows(Rows input, int keyColumn, RowLockMode strength, Transaction transaction) {
         this.input = input;
         this.keyColumn = keyColumn;
         this.strength = strength;
@@ -45,8 +45,8 @@ final class PrefetchedRows {
             isMore =
                     rows.size() < COUNT
                             && row[keyColumn] instanceof byte[] key
-                            && transaction.lockSoon(key, strength, null);
+                            && transaction.lockPipelined(key, strength, null);
         }
-        transaction.settleLocks();
+        transaction.awaitPipelinedLocks();
     }
 }

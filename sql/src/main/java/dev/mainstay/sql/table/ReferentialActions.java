@@ -10,9 +10,9 @@ import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
-import dev.mainstay.sql.txn.Row;
-import dev.mainstay.sql.txn.Strength;
-import dev.mainstay.sql.txn.Wait;
+import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.RowLockMode;
+import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,7 +29,7 @@ final class ReferentialActions {
     private final ForeignKeyChecks keys;
 
     /// A row that refers to the key.
-    record Child(byte[] key, Row stored, @Nullable Object[] row) {}
+    record Child(byte[] key, StoredRow stored, @Nullable Object[] row) {}
 
     ReferentialActions(Execution execution, ForeignKeyChecks keys) {
         this.execution = execution;
@@ -45,7 +45,7 @@ final class ReferentialActions {
         if (isLenient && parentExists(parent, reference, key)) {
             return;
         }
-        if (find(parent, reference, key, Strength.KEY_SHARE).isEmpty()) {
+        if (find(parent, reference, key, RowLockMode.KEY_SHARE).isEmpty()) {
             return;
         }
         var constraint = reference.constraint();
@@ -118,7 +118,8 @@ final class ReferentialActions {
             writer.triggers.setUpdated(columns);
             writer.triggers.fireBeforeStatement(event);
         }
-        var strength = event == TriggerEvent.DELETE ? Strength.UPDATE : Strength.NO_KEY_UPDATE;
+        var strength =
+                event == TriggerEvent.DELETE ? RowLockMode.UPDATE : RowLockMode.NO_KEY_UPDATE;
         for (var child : find(parent, reference, key, strength)) {
             execution.checkCancelled();
             if (event == TriggerEvent.DELETE) {
@@ -201,7 +202,7 @@ final class ReferentialActions {
 
     /// Finds and locks the children of a key that is given in the parent's types.
     private List<Child> find(
-            TableLayout parent, Reference reference, @Nullable Object[] key, Strength strength) {
+            TableLayout parent, Reference reference, @Nullable Object[] key, RowLockMode strength) {
         var layout = keys.layout(reference.child());
         var own = reference.constraint().columns();
         var referred = ForeignKeyChecks.foreign(reference).columns();
@@ -242,7 +243,7 @@ final class ReferentialActions {
     }
 
     /// Finds and locks the children of a key that is given in the child's types.
-    List<Child> find(Reference reference, @Nullable Object[] key, Strength strength) {
+    List<Child> find(Reference reference, @Nullable Object[] key, RowLockMode strength) {
         var layout = keys.layout(reference.child());
         return find(reference, key, row -> refers(layout, reference, row, key), strength);
     }
@@ -256,7 +257,7 @@ final class ReferentialActions {
             Reference reference,
             @Nullable Object @Nullable [] key,
             Predicate<@Nullable Object[]> test,
-            Strength strength) {
+            RowLockMode strength) {
         var layout = keys.layout(reference.child());
         var index = key == null ? null : index(layout, reference.constraint().columns());
         byte[] from;
@@ -275,15 +276,15 @@ final class ReferentialActions {
         // parent. If a candidate is gone once it is locked, scan again: it may have moved, or more
         // may follow it.
         var gone = new HashSet<Key>();
-        int atMost = strength == Strength.KEY_SHARE ? 1 : Integer.MAX_VALUE;
+        int atMost = strength == RowLockMode.KEY_SHARE ? 1 : Integer.MAX_VALUE;
         while (true) {
             var candidates = candidates(layout, index, from, test, gone, atMost);
             var found = new ArrayList<Child>();
             for (var candidate : candidates) {
-                transaction.lock(candidate, strength, Wait.BLOCK);
+                transaction.lock(candidate, strength, LockWait.BLOCK);
                 var now = read(layout, candidate);
                 if (now != null && test.test(now.row)) {
-                    if (strength != Strength.KEY_SHARE) {
+                    if (strength != RowLockMode.KEY_SHARE) {
                         transaction.readSet().expectRevision(now.key, now.stored.revision());
                     }
                     found.add(now);

@@ -5,10 +5,10 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.LockWaitPolicy;
 import dev.mainstay.sql.plan.tree.Recheck;
 import dev.mainstay.sql.txn.Isolation;
-import dev.mainstay.sql.txn.Row;
-import dev.mainstay.sql.txn.Strength;
+import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.RowLockMode;
+import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Wait;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +41,8 @@ final class RowLock {
     private LockResult found = LockResult.UNCHANGED;
 
     private byte[] key = {};
-    private @Nullable Row newest;
-    private Strength taken = Strength.KEY_SHARE;
+    private @Nullable StoredRow newest;
+    private RowLockMode taken = RowLockMode.KEY_SHARE;
 
     RowLock(TableLayout layout, int keyColumn, LockWaitPolicy waitPolicy, Transaction transaction) {
         this.transaction = transaction;
@@ -54,7 +54,7 @@ final class RowLock {
     /// Locks the table's row within a row of the plan, and adds its version to the read set.
     ///
     /// @param row has no key if the table is on the null side of an outer join
-    LockResult lockAndRecord(@Nullable Object[] row, Strength strength) {
+    LockResult lockAndRecord(@Nullable Object[] row, RowLockMode strength) {
         var result = lockNewest(row, strength);
         recordVersion();
         return result;
@@ -62,7 +62,7 @@ final class RowLock {
 
     /// Locks like [#lockAndRecord], but leaves the read set alone. A caller that keeps the lock
     /// must call [#recordVersion].
-    LockResult lockNewest(@Nullable Object[] row, Strength strength) {
+    LockResult lockNewest(@Nullable Object[] row, RowLockMode strength) {
         newest = null;
         taken = strength;
         found = LockResult.UNCHANGED;
@@ -84,12 +84,12 @@ final class RowLock {
     ///
     /// @return false if the row has changed during the wait, so that [#lockNewest] must run again
     boolean upgradeForKeyChange() {
-        taken = Strength.REMOVAL;
-        if (transaction.lock(key, taken, Wait.NEVER)) {
+        taken = RowLockMode.REMOVAL;
+        if (transaction.lock(key, taken, LockWait.NEVER)) {
             return true;
         }
         transaction.writerLocks().unlockForWriting(key, null);
-        transaction.lock(key, taken, Wait.BLOCK);
+        transaction.lock(key, taken, LockWait.BLOCK);
         var now = transaction.getNewest(key);
         return now != null && now.revision() == Objects.requireNonNull(newest).revision();
     }
@@ -100,7 +100,10 @@ final class RowLock {
         transaction
                 .writerLocks()
                 .unlockForWriting(
-                        key, taken == Strength.REMOVAL ? Strength.UPDATE : Strength.NO_KEY_UPDATE);
+                        key,
+                        taken == RowLockMode.REMOVAL
+                                ? RowLockMode.UPDATE
+                                : RowLockMode.NO_KEY_UPDATE);
     }
 
     private boolean hasFixedSnapshot() {
@@ -112,14 +115,14 @@ final class RowLock {
     /// row is followed too.
     ///
     /// @param seen the revision that was read; 0 for this transaction's own write
-    private LockResult follow(long seen, Strength strength) {
+    private LockResult follow(long seen, RowLockMode strength) {
         long since = seen;
-        boolean mayKeepVersion = strength == Strength.KEY_SHARE;
+        boolean mayKeepVersion = strength == RowLockMode.KEY_SHARE;
         while (true) {
             boolean isWritten = transaction.hasJustWritten(key);
             // FOR KEY SHARE waits only for FOR UPDATE, whose holder's changes all count.
             mayKeepVersion =
-                    mayKeepVersion && !isWritten && transaction.lock(key, strength, Wait.NEVER);
+                    mayKeepVersion && !isWritten && transaction.lock(key, strength, LockWait.NEVER);
             if (!isWritten && !mayKeepVersion && !acquire(strength)) {
                 return LockResult.BUSY;
             }
@@ -135,7 +138,7 @@ final class RowLock {
                 return isEnough ? LockResult.UNCHANGED : LockResult.CHANGED;
             }
             if (now == null) {
-                transaction.forgetLock(key);
+                transaction.releaseLock(key);
             }
             if (move == null || move.to() == null) {
                 return LockResult.DELETED;
@@ -147,7 +150,7 @@ final class RowLock {
 
     /// Adds the locked version, if there is one, to the transaction's read set.
     void recordVersion() {
-        if (newest != null && taken == Strength.KEY_SHARE) {
+        if (newest != null && taken == RowLockMode.KEY_SHARE) {
             transaction.readSet().expectPresent(key);
         } else if (newest != null) {
             transaction.readSet().expectRevision(key, newest.revision());
@@ -156,15 +159,17 @@ final class RowLock {
 
     /// Returns whether a newer version has the same unique keys. FOR KEY SHARE does not conflict
     /// with such an update and returns the snapshot's version, as in PostgreSQL.
-    private boolean hasSameKeys(Row now) {
+    private boolean hasSameKeys(StoredRow now) {
         var read = transaction.get(key);
         return read != null && layout.hasSameKeys(decoded(read), decoded(now));
     }
 
     /// Takes the lock by the wait policy. Returns false if SKIP LOCKED skips the row.
-    private boolean acquire(Strength strength) {
+    private boolean acquire(RowLockMode strength) {
         if (transaction.lock(
-                key, strength, waitPolicy == LockWaitPolicy.BLOCK ? Wait.BLOCK : Wait.NEVER)) {
+                key,
+                strength,
+                waitPolicy == LockWaitPolicy.BLOCK ? LockWait.BLOCK : LockWait.NEVER)) {
             return true;
         }
         if (waitPolicy == LockWaitPolicy.SKIP_LOCKED) {
@@ -200,7 +205,7 @@ final class RowLock {
         return decoded(Objects.requireNonNull(newest, "no row is locked"));
     }
 
-    private @Nullable Object[] decoded(Row row) {
+    private @Nullable Object[] decoded(StoredRow row) {
         @Nullable Object[] values = new @Nullable Object[layout.codec().columns()];
         layout.codec().decodeAll(key, row.value(), row.offset(), values);
         return values;

@@ -30,6 +30,6 @@ public final class RowNumbers {
                         .int1(ROWS)
                         .int4(table.storage())
                         .toByteArray();
-        return database.take(counter, 1);
+        return database.allocate(counter, 1);
     }
 }

@@ -4,7 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.row.RowFormat;
 import dev.mainstay.sql.txn.KeyCursor;
-import dev.mainstay.sql.txn.Row;
+import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.type.PgRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,7 @@ final class ScanProjection {
         return of(row.key(), row.value(), row.valueOffset(), row.revision());
     }
 
-    @Nullable Object[] of(byte[] key, Row row) {
+    @Nullable Object[] of(byte[] key, StoredRow row) {
         return of(key, row.value(), row.offset(), row.revision());
     }
 

@@ -50,7 +50,7 @@ public final class StoredRewrite implements TableRewrite {
     @Override
     public void begin(Transaction transaction, int storage) {
         var from = TableLayout.prefix(storage);
-        transaction.beginFresh(from, IndexKeys.endOfPrefix(from));
+        transaction.addPrivateRange(from, IndexKeys.endOfPrefix(from));
     }
 
     @Override

@@ -70,7 +70,7 @@ public final class StoredTables implements TableAccess {
     public static boolean lockTables(
             Plan.Modify step, Transaction transaction, CatalogView catalog) {
         var table = step.table();
-        if (!transaction.relyOnTable(table.oid(), table.key().bytes())) {
+        if (!transaction.lockTableForWriting(table.oid(), table.key().bytes())) {
             return false;
         }
         if (step.command() == Query.Command.INSERT) {

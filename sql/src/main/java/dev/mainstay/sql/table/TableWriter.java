@@ -12,9 +12,9 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.Isolation;
-import dev.mainstay.sql.txn.Strength;
+import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Wait;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -270,9 +270,9 @@ final class TableWriter {
     /// taken or the lock cannot be requested that way.
     private boolean lockFreeKeyAsync(IndexKeys keys, @Nullable Object[] values, byte[] key) {
         return rowWithKey(keys, key) == null
-                && transaction.lockSoon(
+                && transaction.lockPipelined(
                         key,
-                        Strength.UPDATE,
+                        RowLockMode.UPDATE,
                         () -> {
                             throw duplicateKey(keys, values);
                         });
@@ -283,7 +283,8 @@ final class TableWriter {
     /// that transaction may free the key.
     ///
     /// @param lock the strength in which to lock the row for an update, or null
-    private byte @Nullable [] findOrLockKey(IndexKeys keys, byte[] key, @Nullable Strength lock) {
+    private byte @Nullable [] findOrLockKey(
+            IndexKeys keys, byte[] key, @Nullable RowLockMode lock) {
         while (true) {
             var owner = rowWithKey(keys, key);
             if (owner == null) {
@@ -297,13 +298,13 @@ final class TableWriter {
             }
             // With a fixed snapshot the lock fails for a changed row, which may have left the key.
             if (lock == null || transaction.isolation() != Isolation.READ_COMMITTED) {
-                transaction.writerLocks().awaitOwnerOfKey(owner, Strength.EXISTENCE);
+                transaction.writerLocks().awaitOwnerOfKey(owner, RowLockMode.EXISTENCE);
                 if (lock != null && !Arrays.equals(owner, rowWithKey(keys, key))) {
                     continue;
                 }
             }
             if (lock != null) {
-                transaction.lock(owner, lock, Wait.BLOCK);
+                transaction.lock(owner, lock, LockWait.BLOCK);
             }
             if (Arrays.equals(owner, rowWithKey(keys, key))) {
                 return owner;
@@ -328,7 +329,7 @@ final class TableWriter {
     /// @param indexes the arbiters' oids; empty for all unique indexes
     /// @param lock the strength in which to lock the conflicting row for an update, or null
     byte @Nullable [] findConflict(
-            @Nullable Object[] row, List<Integer> indexes, @Nullable Strength lock) {
+            @Nullable Object[] row, List<Integer> indexes, @Nullable RowLockMode lock) {
         if (primary != null && isArbiter(primary, indexes)) {
             var key = primary.uniqueKey(sink, primary.values(row));
             var clash = findOrLockKey(primary.keys(), key, lock);
@@ -363,13 +364,13 @@ final class TableWriter {
     /// unique keys, other transactions may still add references to it.
     void update(byte[] key, @Nullable Object[] before, @Nullable Object[] now) {
         counts.add(Kind.UPDATED);
-        transaction.lock(key, Strength.REWRITE, Wait.BLOCK);
+        transaction.lock(key, RowLockMode.REWRITE, LockWait.BLOCK);
         byte[] newKey = key;
         if (primary != null) {
             @Nullable Object[] values = primary.values(now);
             newKey = primary.uniqueKey(sink, values);
             if (!Arrays.equals(key, newKey)) {
-                transaction.lock(key, Strength.REMOVAL, Wait.BLOCK);
+                transaction.lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
                 lockUniqueKey(primary.keys(), values, newKey);
                 transaction.delete(key);
                 transaction.moves().moved(key, newKey);
@@ -423,13 +424,13 @@ final class TableWriter {
     /// Upgrades the lock of a row that gives up a unique key, so that checks of that key wait.
     private void lockForKeyRemoval(IndexEntryBuilder builder, IndexKeys.Entry entry, byte[] row) {
         if (entry.isUnique() || builder.keys().index().isDeferrable()) {
-            transaction.lock(row, Strength.REMOVAL, Wait.BLOCK);
+            transaction.lock(row, RowLockMode.REMOVAL, LockWait.BLOCK);
         }
     }
 
     /// Deletes a locked row and its index entries.
     void delete(byte[] key, @Nullable Object[] row) {
-        transaction.lock(key, Strength.REMOVAL, Wait.BLOCK);
+        transaction.lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
         counts.add(Kind.DELETED);
         transaction.delete(key);
         transaction.moves().deleted(key);

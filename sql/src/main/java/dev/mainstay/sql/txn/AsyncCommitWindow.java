@@ -15,12 +15,12 @@ final class AsyncCommitWindow {
     private static final long BYTES_MAX = 16 << 20;
 
     /// The commits in flight, oldest first. Guarded by `this`, like `bytes`.
-    private final ArrayDeque<Place> open = new ArrayDeque<>();
+    private final ArrayDeque<Slot> open = new ArrayDeque<>();
 
     private long bytes;
 
     /// One commit in flight.
-    static final class Place {
+    static final class Slot {
 
         private final long since;
         private final long size;
@@ -28,7 +28,7 @@ final class AsyncCommitWindow {
         /// Volatile: set by the thread that learns the commit's outcome.
         private volatile boolean isOver;
 
-        private Place(long since, long size) {
+        private Slot(long since, long size) {
             this.since = since;
             this.size = size;
         }
@@ -42,7 +42,7 @@ final class AsyncCommitWindow {
     /// majority.
     ///
     /// @param now from [System#nanoTime]
-    synchronized @Nullable Place enter(long size, long now) {
+    synchronized @Nullable Slot enter(long size, long now) {
         for (var first = open.peek(); first != null && first.isOver; first = open.peek()) {
             bytes -= open.remove().size;
         }
@@ -53,9 +53,9 @@ final class AsyncCommitWindow {
                         || bytes + size > BYTES_MAX)) {
             return null;
         }
-        var place = new Place(now, size);
-        open.add(place);
+        var slot = new Slot(now, size);
+        open.add(slot);
         bytes += size;
-        return place;
+        return slot;
     }
 }

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.sql.txn.ReplicatedStore.Answer;
+import dev.mainstay.sql.txn.ReplicatedStore.CommitResult;
 import dev.mainstay.sql.txn.ReplicatedStore.Effects;
 import dev.mainstay.sql.txn.SessionAsyncCommits.Author;
 import dev.mainstay.sql.txn.lock.LockRequest;
@@ -31,13 +31,13 @@ final class AsyncCommits {
 
     private static final long ROWS_OF_KEY = 6;
 
-    private final ReplicatedStore replica;
-    private final LocalTransactionIds numbers;
+    private final ReplicatedStore store;
+    private final LocalTransactionIds ids;
     private final AsyncCommitWindow window = new AsyncCommitWindow();
 
-    AsyncCommits(ReplicatedStore replica, LocalTransactionIds numbers) {
-        this.replica = replica;
-        this.numbers = numbers;
+    AsyncCommits(ReplicatedStore store, LocalTransactionIds ids) {
+        this.store = store;
+        this.ids = ids;
     }
 
     /// Commits the effects, asynchronously if possible.
@@ -45,21 +45,21 @@ final class AsyncCommits {
     /// @param session the session's earlier asynchronous commits; this commit must fail if one of
     ///   them is lost
     /// @param author null for a synchronous commit
-    Answer commit(
+    CommitResult commit(
             Transaction transaction,
             Effects effects,
             SessionAsyncCommits session,
             @Nullable Author author) {
-        if (author == null && !session.isUnderWay()) {
+        if (author == null && !session.isInFlight()) {
             // A commit that is no longer in flight may have been lost.
             session.checkNothingLost();
-            return replica.commitForClient(effects);
+            return store.commitForClient(effects);
         }
-        long term = replica.term();
-        if (session.isUnderWay() && session.term() != term) {
+        long term = store.term();
+        if (session.isInFlight() && session.term() != term) {
             session.await(transaction::checkCancelled);
         }
-        boolean isAfterOthers = session.isUnderWay();
+        boolean isAfterOthers = session.isInFlight();
         session.checkNothingLost();
         boolean isFree = effects.lockTerm() == 0 || effects.lockTerm() == term;
         var fenced =
@@ -69,16 +69,16 @@ final class AsyncCommits {
         if (author != null
                 && term != 0
                 && fenced.lockTerm() == term
-                && isDecided(transaction, fenced)) {
-            var place = window.enter(size(fenced), System.nanoTime());
-            if (place != null) {
-                return promise(transaction, fenced, session, author, place);
+                && cannotConflict(transaction, fenced)) {
+            var slot = window.enter(size(fenced), System.nanoTime());
+            if (slot != null) {
+                return commitAsync(transaction, fenced, session, author, slot);
             }
         }
-        return replica.commitForClient(isAfterOthers ? fenced : effects);
+        return store.commitForClient(isAfterOthers ? fenced : effects);
     }
 
-    private boolean isDecided(Transaction transaction, Effects effects) {
+    private boolean cannotConflict(Transaction transaction, Effects effects) {
         if (transaction.isolation() == Isolation.SERIALIZABLE || !effects.ranges().isEmpty()) {
             return false;
         }
@@ -95,7 +95,7 @@ final class AsyncCommits {
             if (!isRow(write.key())) {
                 return false;
             }
-            var old = replica.record(write.key().bytes());
+            var old = store.record(write.key().bytes());
             replaced += KEY_BYTES + ROWS_OF_KEY * write.key().length();
             replaced += old == null ? 0 : old.length;
             if (replaced > REPLACED_MAX) {
@@ -112,11 +112,13 @@ final class AsyncCommits {
 
     /// Returns the weakest lock mode that keeps an expectation true.
     private static int mode(Expect expect) {
-        return expect instanceof Expect.Present ? Strength.KEY_SHARE.mode() : Strength.SHARE.mode();
+        return expect instanceof Expect.Present
+                ? RowLockMode.KEY_SHARE.mode()
+                : RowLockMode.SHARE.mode();
     }
 
     private boolean isMet(Expect expect) {
-        var record = replica.record(expect.key().bytes());
+        var record = store.record(expect.key().bytes());
         return switch (expect) {
             case Expect.Absent _ -> record == null;
             case Expect.Present _ -> record != null;
@@ -135,40 +137,40 @@ final class AsyncCommits {
         return size;
     }
 
-    private Answer promise(
+    private CommitResult commitAsync(
             Transaction transaction,
             Effects effects,
             SessionAsyncCommits session,
             Author author,
-            AsyncCommitWindow.Place place) {
+            AsyncCommitWindow.Slot slot) {
         long id = effects.id().low();
         var locks = transaction.locks.detach();
         var decided = transaction.session.beginCommit();
         session.begin(effects.lockTerm());
-        numbers.end(id, TransactionStatus.IN_PROGRESS);
-        @Nullable Answer answer = null;
-        boolean isPromised = false;
+        ids.end(id, TransactionStatus.IN_PROGRESS);
+        @Nullable CommitResult answer = null;
+        boolean isAsync = false;
         try {
             answer =
-                    replica.commitEarly(
+                    store.commitAsync(
                             effects,
                             author,
                             status -> {
                                 boolean isLost = status != TransactionStatus.COMMITTED;
                                 if (isLost) {
-                                    numbers.end(id, TransactionStatus.ABORTED);
+                                    ids.end(id, TransactionStatus.ABORTED);
                                 }
-                                place.leave();
+                                slot.leave();
                                 if (locks != null) {
                                     locks.release();
                                 }
                                 session.end(id, isLost);
                                 decided.complete(true);
                             });
-            isPromised = answer == null;
+            isAsync = answer == null;
         } finally {
-            if (!isPromised) {
-                place.leave();
+            if (!isAsync) {
+                slot.leave();
                 if (locks != null) {
                     transaction.locks.takeBack(locks);
                 }
@@ -176,6 +178,6 @@ final class AsyncCommits {
                 decided.complete(true);
             }
         }
-        return answer == null ? Answer.COMMITTED : answer;
+        return answer == null ? CommitResult.COMMITTED : answer;
     }
 }

@@ -22,37 +22,38 @@ public final class Database {
     private static final long BLOCK_MAX = 1_024;
     private static final long MOVES_PAUSE_NANOS = 30_000_000_000L;
 
-    private final ReplicatedStore replica;
+    private final ReplicatedStore store;
     private final LeaderLocks locks;
     private final LocalLockOwners owners;
     private final IdempotentAttempts attempts;
     private final LeaderSnapshots leaderSnapshots;
 
-    private final LocalTransactionIds numbers = new LocalTransactionIds();
-    private final AsyncCommits promised;
-    private final ExportedViews exported = new ExportedViews();
+    private final LocalTransactionIds ids = new LocalTransactionIds();
+    private final AsyncCommits asyncCommits;
+    private final ExportedSnapshots exported = new ExportedSnapshots();
 
     /// For each counter, the unused rest of the block reserved through the log. Guarded by itself.
     private final Map<Key, Block> blocks = new HashMap<>();
 
-    /// When [RowMoves] markers are deleted next, and up to which revision. Used only by [#tidy].
+    /// When [RowMoves] markers are deleted next, and up to which revision. Used only by
+    /// [#deleteGarbage].
     private long movesDue = System.nanoTime();
 
     private long movesUntil;
 
     private record Block(long next, long end, long size) {}
 
-    public Database(ReplicatedStore replica) {
-        this.replica = replica;
-        owners = new LocalLockOwners(replica);
+    public Database(ReplicatedStore store) {
+        this.store = store;
+        owners = new LocalLockOwners(store);
         locks = owners.locks();
-        attempts = new IdempotentAttempts(replica);
-        leaderSnapshots = new LeaderSnapshots(replica);
-        promised = new AsyncCommits(replica, numbers);
+        attempts = new IdempotentAttempts(store);
+        leaderSnapshots = new LeaderSnapshots(store);
+        asyncCommits = new AsyncCommits(store, ids);
     }
 
     public ReplicatedStore store() {
-        return replica;
+        return store;
     }
 
     /// Begins an internal transaction, which belongs to no session.
@@ -65,8 +66,8 @@ public final class Database {
     public Transaction begin(
             Isolation isolation, boolean isReadOnly, long lockTimeoutMillis, SessionLocks session) {
         return new Transaction(
-                replica,
-                numbers::begin,
+                store,
+                ids::begin,
                 owners,
                 session,
                 isolation,
@@ -86,7 +87,7 @@ public final class Database {
 
     /// Deletes a batch of what failed transactions and dropped tables left behind. Returns false
     /// when nothing is left. Called on the leader, by one thread at a time.
-    public boolean tidy() {
+    public boolean deleteGarbage() {
         if (!locks.awaitServing()) {
             // The leader does not know yet which loads are running on other nodes.
             return false;
@@ -94,11 +95,11 @@ public final class Database {
         var transaction = begin(Isolation.READ_COMMITTED, false, 0);
         try {
             transaction.beginStatement(false);
-            DeadRanges.abandon(transaction, id -> !numbers.isOpen(id) && !locks.isForeign(id));
+            DeadRanges.abandon(transaction, id -> !ids.isOpen(id) && !locks.isForeign(id));
             forgetMoves(transaction);
             commit(transaction);
             attempts.forgetOld();
-            return DeadRanges.deletePiece(replica);
+            return DeadRanges.deleteBatch(store);
         } catch (RuntimeException e) {
             rollback(transaction);
             throw e;
@@ -111,7 +112,7 @@ public final class Database {
         if (now - movesDue >= 0) {
             RowMoves.forget(transaction, movesUntil);
             movesDue = now + MOVES_PAUSE_NANOS;
-            try (var view = replica.open()) {
+            try (var view = store.open()) {
                 movesUntil = view.position().revision();
             }
         }
@@ -155,17 +156,17 @@ public final class Database {
                                 guarded(transaction, effects, timeoutMillis)));
     }
 
-    private ReplicatedStore.Answer propose(
+    private ReplicatedStore.CommitResult propose(
             Transaction transaction,
             @Nullable IdempotentAttempt attempt,
             ReplicatedStore.Effects effects) {
         if (attempt == null) {
-            return replica.commitForClient(effects);
+            return store.commitForClient(effects);
         }
         if (attempt.isCommitted()) {
-            return ReplicatedStore.Answer.COMMITTED;
+            return ReplicatedStore.CommitResult.COMMITTED;
         }
-        numbers.proposeAs(transaction.number.known(), effects.id());
+        ids.proposeAs(transaction.number.known(), effects.id());
         return attempts.commit(attempt.key(), effects);
     }
 
@@ -180,7 +181,7 @@ public final class Database {
                 transaction,
                 null,
                 effects ->
-                        promised.commit(
+                        asyncCommits.commit(
                                 transaction,
                                 guarded(transaction, effects, timeoutMillis),
                                 session,
@@ -190,31 +191,31 @@ public final class Database {
     private void finish(
             Transaction transaction,
             @Nullable IdempotentAttempt attempt,
-            Function<ReplicatedStore.Effects, ReplicatedStore.Answer> log) {
-        new TransactionCommit(replica, numbers, attempts, transaction, attempt).run(log);
+            Function<ReplicatedStore.Effects, ReplicatedStore.CommitResult> log) {
+        new TransactionCommit(store, ids, attempts, transaction, attempt).run(log);
     }
 
     /// Ends a transaction without committing it. Never fails.
     public void rollback(Transaction transaction) {
         transaction.end();
-        numbers.end(transaction.number.known(), TransactionStatus.ABORTED);
+        ids.end(transaction.number.known(), TransactionStatus.ABORTED);
     }
 
     /// Exports the current statement's snapshot, for `pg_export_snapshot()`. The returned name is
     /// valid until the transaction ends.
-    public String export(Transaction transaction) {
-        return exported.add(transaction.views().share());
+    public String exportSnapshot(Transaction transaction) {
+        return exported.add(transaction.snapshots().share());
     }
 
     /// Gives a transaction that has not read yet the snapshot exported under a name on any node,
     /// for SET TRANSACTION SNAPSHOT. Returns false if there is no such snapshot.
-    public boolean adopt(Transaction transaction, String name) {
+    public boolean importSnapshot(Transaction transaction, String name) {
         var view = exported(name);
-        if (view == null && ExportedViews.isName(name)) {
-            view = replica.exportedElsewhere(name);
+        if (view == null && ExportedSnapshots.isName(name)) {
+            view = store.openRemoteSnapshot(name);
         }
         if (view != null) {
-            transaction.views().begin(view, transaction.lastCommand());
+            transaction.snapshots().begin(view, transaction.lastCommand());
         }
         return view != null;
     }
@@ -228,9 +229,9 @@ public final class Database {
     /// Closes a transaction's snapshots because they are too old. Call it between statements, after
     /// its cursors were closed. Above READ COMMITTED all later reads fail, but the transaction can
     /// still commit.
-    public void expire(Transaction transaction) {
+    public void expireSnapshots(Transaction transaction) {
         boolean goesOn = transaction.isolation() == Isolation.READ_COMMITTED;
-        transaction.views().expire(goesOn ? replica.open() : null);
+        transaction.snapshots().expire(goesOn ? store.open() : null);
     }
 
     public LeaderSnapshots leaderSnapshots() {
@@ -240,14 +241,14 @@ public final class Database {
     /// Adds the guard of [LeaderSnapshots] and the timeout to the effects.
     private ReplicatedStore.Effects guarded(
             Transaction transaction, ReplicatedStore.Effects effects, long timeoutMillis) {
-        var assumed = transaction.views().assumed;
+        var assumed = transaction.snapshots().assumed;
         return leaderSnapshots.guard(assumed, effects).within(timeoutMillis);
     }
 
     /// Fails with 55000 unless the cluster allows the feature.
     public void require(Feature feature) {
-        replica.awaitFormat();
-        if (!replica.allows(feature)) {
+        store.awaitFormat();
+        if (!store.allows(feature)) {
             throw new SqlException(
                             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                             feature.description() + " cannot be used until the upgrade is finished")
@@ -267,15 +268,15 @@ public final class Database {
     /// Returns a transaction's status, or null if it is unknown or forgotten. The log's verdict
     /// takes precedence, because a commit that got no reply may have succeeded.
     public @Nullable TransactionStatus status(long id) {
-        var own = numbers.status(id);
-        replica.open(Recency.STRICT).close();
-        var decided = replica.status(numbers.idInLog(id));
+        var own = ids.status(id);
+        store.open(Recency.STRICT).close();
+        var decided = store.status(ids.idInLog(id));
         return decided == null ? own : decided;
     }
 
     /// Allocates `count` consecutive values of a non-transactional counter, such as oids or row
     /// numbers, and returns the first. No value is handed out twice.
-    public long take(byte[] counter, long count) {
+    public long allocate(byte[] counter, long count) {
         var key = Key.wrap(counter);
         synchronized (blocks) {
             var block = blocks.getOrDefault(key, new Block(0, 0, 0));
@@ -292,14 +293,14 @@ public final class Database {
     /// Sends a sequence request to the leader; see `sequence.SequenceAllocator`. Throws
     /// `LockOwner.LostException` if no reply comes, in which case the sequence may or may not have
     /// advanced.
-    public byte[] countElsewhere(byte[] question) {
+    public byte[] sendSequenceRequest(byte[] question) {
         // A leader of an older build passes on the 08007 of its own commit.
-        return InternalCommits.run(() -> replica.countElsewhere(question));
+        return InternalCommits.run(() -> store.sendSequenceRequest(question));
     }
 
     private long reserve(byte[] counter, long size) {
         while (true) {
-            var record = replica.record(counter);
+            var record = store.record(counter);
             long next =
                     record == null ? 1 : ByteBuffer.wrap(record).getLong(VersionRecords.SQL_HEADER);
             var key = Key.wrap(counter);
@@ -309,8 +310,8 @@ public final class Database {
                             : new Expect.AtRevision(key, VersionRecords.modRevision(record));
             var write = new Write.Put(key, ByteBuffer.allocate(8).putLong(next + size).array());
             var effects =
-                    new ReplicatedStore.Effects(replica.newId(), List.of(write), List.of(expect));
-            if (replica.commit(effects) == ReplicatedStore.Answer.COMMITTED) {
+                    new ReplicatedStore.Effects(store.newId(), List.of(write), List.of(expect));
+            if (store.commit(effects) == ReplicatedStore.CommitResult.COMMITTED) {
                 return next;
             }
         }

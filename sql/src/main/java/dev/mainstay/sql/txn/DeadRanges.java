@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// leader deletes the rows in batches.
 ///
 /// A marker's key is the catalog's byte, the marker's kind, and the start of the range. The value
-/// of a [#LEFT] marker is the end of the range. The value of a [#FILLING] marker is the id of the
+/// of a [#DEAD] marker is the end of the range. The value of a [#LOADING] marker is the id of the
 /// loading transaction, followed by the end of the range.
 public final class DeadRanges {
 
-    static final byte LEFT = CatalogPrefix.DEAD_RANGE;
-    static final byte FILLING = CatalogPrefix.RANGE_BEING_LOADED;
+    static final byte DEAD = CatalogPrefix.DEAD_RANGE;
+    static final byte LOADING = CatalogPrefix.RANGE_BEING_LOADED;
 
     /// The most rows that one command deletes. All other writes wait while each member reads them.
     private static final int PIECE = 5_000;
@@ -49,18 +49,18 @@ public final class DeadRanges {
         return ByteBuffer.allocate(to.length + 8).putLong(id).put(to).array();
     }
 
-    /// Returns the start of the range if the key is a [#FILLING] marker, else null. The loading
+    /// Returns the start of the range if the key is a [#LOADING] marker, else null. The loading
     /// transaction's commit deletes that marker.
-    public static byte @Nullable [] filledAhead(Key note) {
+    public static byte @Nullable [] loadedRangeStart(Key note) {
         var bytes = note.bytes();
-        return bytes.length > 2 && bytes[0] == Keyspace.CATALOG && bytes[1] == FILLING
+        return bytes.length > 2 && bytes[0] == Keyspace.CATALOG && bytes[1] == LOADING
                 ? from(bytes)
                 : null;
     }
 
     /// Marks the ranges of loads for deletion if their transactions have ended without a commit.
     static void abandon(Transaction transaction, LongPredicate isOver) {
-        var kind = key(FILLING, NOTHING);
+        var kind = key(LOADING, NOTHING);
         try (var notes = transaction.scan(kind, after(kind), false)) {
             while (notes.next()) {
                 int length = notes.value().length - notes.valueOffset();
@@ -72,7 +72,7 @@ public final class DeadRanges {
                     // precede the delete, since own writes are not added to the read set.
                     transaction.readSet().expectPresent(notes.key());
                     transaction.delete(notes.key());
-                    transaction.put(key(LEFT, from(notes.key())), to);
+                    transaction.put(key(DEAD, from(notes.key())), to);
                 }
             }
         }
@@ -83,9 +83,9 @@ public final class DeadRanges {
     }
 
     /// Deletes one batch of rows of a dead range. Returns false if there is no dead range.
-    static boolean deletePiece(ReplicatedStore replica) {
-        var kind = key(LEFT, NOTHING);
-        try (var view = replica.open();
+    static boolean deleteBatch(ReplicatedStore store) {
+        var kind = key(DEAD, NOTHING);
+        try (var view = store.open();
                 var notes = view.records(kind, after(kind), false)) {
             if (!notes.next()) {
                 return false;
@@ -99,15 +99,15 @@ public final class DeadRanges {
             var writes = new ArrayList<Write>();
             writes.add(new Write.Delete(note));
             if (end.length > 0) {
-                writes.add(new Write.Put(Key.wrap(key(LEFT, end)), to));
+                writes.add(new Write.Put(Key.wrap(key(DEAD, end)), to));
             }
             var seen = new Expect.AtRevision(note, VersionRecords.modRevision(notes.value()));
             var piece = new KeyRange(Key.wrap(from), Key.wrap(end.length > 0 ? end : to));
             // A conflict means that another node has deleted this batch.
             var _ =
-                    replica.commit(
+                    store.commit(
                             ReplicatedStore.Effects.purging(
-                                    piece, replica.newId(), writes, List.of(seen)));
+                                    piece, store.newId(), writes, List.of(seen)));
             return true;
         }
     }

@@ -17,13 +17,13 @@ import java.util.Set;
 /// effect, the leader rewrites the descriptor to give it a new revision. Once per table is enough,
 /// until locks are lost again.
 final class DescriptorRenewals {
-    private final ReplicatedStore replica;
+    private final ReplicatedStore store;
 
     /// Guarded by `this`. Replaced when locks are lost.
     private Set<Key> renewed = new HashSet<>();
 
-    DescriptorRenewals(ReplicatedStore replica) {
-        this.replica = replica;
+    DescriptorRenewals(ReplicatedStore store) {
+        this.store = store;
     }
 
     /// Forgets all renewals, because some owner has lost its locks.
@@ -50,16 +50,16 @@ final class DescriptorRenewals {
 
     /// Writes a key's value back unchanged. Returns false if another write came in between.
     private boolean rewrite(Key key) {
-        var record = replica.record(key.bytes());
+        var record = store.record(key.bytes());
         if (record == null) {
             return true;
         }
         var value = Arrays.copyOfRange(record, VersionRecords.SQL_HEADER, record.length);
         var effects =
                 new ReplicatedStore.Effects(
-                        replica.newId(),
+                        store.newId(),
                         List.of(new Write.Put(key, value)),
                         List.of(new Expect.AtRevision(key, VersionRecords.modRevision(record))));
-        return replica.commit(effects) == ReplicatedStore.Answer.COMMITTED;
+        return store.commit(effects) == ReplicatedStore.CommitResult.COMMITTED;
     }
 }

@@ -2,7 +2,7 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.ReplicatedStore.Answer;
+import dev.mainstay.sql.txn.ReplicatedStore.CommitResult;
 import dev.mainstay.sql.txn.ReplicatedStore.Effects;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
@@ -40,7 +40,7 @@ final class IdempotentAttempts {
     /// The most counters that one command deletes.
     private static final int FORGOTTEN_MAX = 2_000;
 
-    private final ReplicatedStore replica;
+    private final ReplicatedStore store;
 
     /// No counter older than this revision is left. Used only by [#forgetOld].
     private long forgottenUntil;
@@ -55,19 +55,19 @@ final class IdempotentAttempts {
         }
     }
 
-    IdempotentAttempts(ReplicatedStore replica) {
-        this.replica = replica;
+    IdempotentAttempts(ReplicatedStore store) {
+        this.store = store;
     }
 
     /// Returns the attempt for a transaction that begins now.
     IdempotentAttempt next(String key) {
         while (true) {
-            replica.open(Recency.STRICT).close();
+            store.open(Recency.STRICT).close();
             var counter = counter(key);
             int number = counter.number;
-            var status = replica.status(id(key, number));
+            var status = store.status(id(key, number));
             while (status == TransactionStatus.ABORTED) {
-                status = replica.status(id(key, ++number));
+                status = store.status(id(key, ++number));
             }
             boolean isCommitted = status == TransactionStatus.COMMITTED;
             if (isCommitted || number == counter.number || advance(counter, number)) {
@@ -78,15 +78,15 @@ final class IdempotentAttempts {
 
     private boolean advance(Counter counter, int number) {
         var writes = List.of(counter.store(number));
-        var effects = new Effects(replica.newId(), writes, List.of(counter.unchanged));
-        return replica.commit(effects) == Answer.COMMITTED;
+        var effects = new Effects(store.newId(), writes, List.of(counter.unchanged));
+        return store.commit(effects) == CommitResult.COMMITTED;
     }
 
     /// Proposes the effects of an attempt. They must carry the attempt's id.
-    Answer commit(String key, Effects effects) {
+    CommitResult commit(String key, Effects effects) {
         var counter = counter(key);
         if (!id(key, counter.number).equals(effects.id())) {
-            return Answer.CONFLICT;
+            return CommitResult.CONFLICT;
         }
         var writes = new ArrayList<>(effects.writes());
         if (counter.number > 1) {
@@ -95,7 +95,7 @@ final class IdempotentAttempts {
         var expects = new ArrayList<>(effects.expects());
         expects.add(counter.unchanged);
         try {
-            return replica.commitForClient(
+            return store.commitForClient(
                     new Effects(
                             effects.id(),
                             effects.readAt(),
@@ -119,7 +119,7 @@ final class IdempotentAttempts {
     /// Returns null if the log has forgotten the outcome.
     @Nullable TransactionStatus outcome(String key) {
         var last = next(key);
-        return last.isCommitted() ? TransactionStatus.COMMITTED : replica.annul(last.id());
+        return last.isCommitted() ? TransactionStatus.COMMITTED : store.annul(last.id());
     }
 
     /// Deletes a batch of the counters that are older than every outcome the log remembers. Called
@@ -128,7 +128,7 @@ final class IdempotentAttempts {
         var writes = new ArrayList<Write>();
         var expects = new ArrayList<Expect>();
         long floor;
-        try (var view = replica.open();
+        try (var view = store.open();
                 var counters =
                         view.records(
                                 new byte[] {Keyspace.CATALOG, COUNTERS},
@@ -147,7 +147,7 @@ final class IdempotentAttempts {
         if (writes.isEmpty()) {
             forgottenUntil = floor;
         } else {
-            var _ = replica.commit(new Effects(replica.newId(), writes, expects));
+            var _ = store.commit(new Effects(store.newId(), writes, expects));
         }
     }
 
@@ -155,7 +155,7 @@ final class IdempotentAttempts {
         var first = id(key, 1);
         var stored = ByteBuffer.allocate(2 + 2 * Long.BYTES).put(Keyspace.CATALOG).put(COUNTERS);
         var place = Key.wrap(stored.putLong(first.high()).putLong(first.low()).array());
-        var record = replica.record(place.bytes());
+        var record = store.record(place.bytes());
         return record == null
                 ? new Counter(1, new Expect.Absent(place))
                 : new Counter(

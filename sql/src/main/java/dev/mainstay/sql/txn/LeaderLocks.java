@@ -47,7 +47,7 @@ public final class LeaderLocks {
     /// How long a new leader keeps the history of its locks.
     private static final long HISTORY_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-    private final ReplicatedStore replica;
+    private final ReplicatedStore store;
     private final Runnable ownReclaims;
     private final LockTable table = new LockTable();
     private final DescriptorRenewals renewals;
@@ -79,10 +79,10 @@ public final class LeaderLocks {
     }
 
     /// @param ownReclaims makes the sessions of this node reclaim their locks
-    LeaderLocks(ReplicatedStore replica, Runnable ownReclaims) {
+    LeaderLocks(ReplicatedStore store, Runnable ownReclaims) {
         this.ownReclaims = ownReclaims;
-        this.replica = replica;
-        renewals = new DescriptorRenewals(replica);
+        this.store = store;
+        renewals = new DescriptorRenewals(store);
     }
 
     private Term enter(long number) {
@@ -103,12 +103,12 @@ public final class LeaderLocks {
         table.beginTerm(number);
         renewals.forget();
         var grace = new CountDownLatch(1);
-        newest = new Term(number, replica.termBefore(number), System.nanoTime(), grace);
+        newest = new Term(number, store.termBefore(number), System.nanoTime(), grace);
         Thread.ofVirtual()
                 .name("sql-lock-grace")
                 .start(() -> {
                     try {
-                        replica.awaitReclaims(number);
+                        store.awaitReclaims(number);
                         ownReclaims.run();
                     } finally {
                         grace.countDown();
@@ -119,7 +119,7 @@ public final class LeaderLocks {
     /// Begins the grace period as soon as this node leads, and drops the lock history when it is
     /// old. Must be called often; never blocks.
     void followTerm() {
-        long number = replica.term();
+        long number = store.term();
         if (newest.number < number) {
             begin(number);
         } else if (System.nanoTime() - newest.beganNanos > HISTORY_NANOS) {
@@ -143,14 +143,14 @@ public final class LeaderLocks {
     private boolean isServing() {
         followTerm();
         var term = newest;
-        return term.number == replica.term() && term.grace.getCount() == 0;
+        return term.number == store.term() && term.grace.getCount() == 0;
     }
 
     /// Prepares a planned change of leader. Running writers get `patience` to finish, unless they
     /// wait for their clients; new writers wait for the next leader. Then commits are held back
     /// too, so that none is in flight when the term changes. The caller runs the returned action
     /// when the change has succeeded or failed.
-    public Runnable holdBack(Duration patience) {
+    public Runnable prepareSwitchover(Duration patience) {
         long end = System.nanoTime() + patience.toNanos();
         awaitUntil(end, this::isServing);
         handOver = HandOver.DRAINING;
@@ -161,7 +161,7 @@ public final class LeaderLocks {
                 break;
             }
         }
-        if (replica.allows(Feature.FENCED_LOCKS)) {
+        if (store.allows(Feature.FENCED_LOCKS)) {
             handOver = HandOver.SEALED;
             awaitUntil(System.nanoTime() + STILL_NANOS, () -> committing.get() == 0);
         }
@@ -170,7 +170,7 @@ public final class LeaderLocks {
 
     /// Waits for a condition. Returns false at the deadline, or if another node leads.
     private boolean awaitUntil(long endNanos, BooleanSupplier condition) {
-        while (replica.term() != 0 && System.nanoTime() - endNanos < 0) {
+        while (store.term() != 0 && System.nanoTime() - endNanos < 0) {
             if (condition.getAsBoolean()) {
                 return true;
             }
@@ -195,7 +195,7 @@ public final class LeaderLocks {
     ///
     /// @param term the term in which the other node believes this node to lead; 0 for any
     public Owner openForeign(long term, int session) {
-        long now = replica.term();
+        long now = store.term();
         return new Owner(enter(term == 0 || term == now ? now : 0), session, true);
     }
 
@@ -209,9 +209,9 @@ public final class LeaderLocks {
         return table.blockers(session);
     }
 
-    /// See [LockTable#show].
-    List<LockStatus> show(IntPredicate sessions) {
-        return table.show(sessions);
+    /// See [LockTable#list].
+    List<LockStatus> list(IntPredicate sessions) {
+        return table.list(sessions);
     }
 
     /// Takes away the locks of another node that is gone or silent. Its lease and commits are
@@ -224,10 +224,10 @@ public final class LeaderLocks {
         boolean isLeaseOver = false;
         for (var owner : owners) {
             if (lease != null && !isLeaseOver && !owner.isLost()) {
-                Annulment.await(replica, lease, owner);
+                Annulment.await(store, lease, owner);
                 isLeaseOver = true;
             }
-            owner.guarded.forEach(id -> Annulment.await(replica, id, owner));
+            owner.guarded.forEach(id -> Annulment.await(store, id, owner));
         }
         owners.forEach(Owner::release);
     }
@@ -319,8 +319,8 @@ public final class LeaderLocks {
             // The status is read first, because the log may forget it between the two calls.
             boolean wasKept =
                     lease == null
-                            || (replica.status(lease) == null
-                                    && replica.remembersOutcomesSince(former.confirmed()));
+                            || (store.status(lease) == null
+                                    && store.remembersOutcomesSince(former.confirmed()));
             isWriting = true;
             return former.term() == term.previous && wasKept && table.reclaim(owner, locks);
         }
@@ -335,7 +335,7 @@ public final class LeaderLocks {
         /// the next holder must see that.
         private void showCommits() {
             if (isForeign && isWriting) {
-                replica.catchUp();
+                store.catchUp();
             }
         }
 
@@ -355,7 +355,8 @@ public final class LeaderLocks {
             return term.number;
         }
 
-        /// Counts the commit before it checks for a switchover, so that [#holdBack] cannot miss it.
+        /// Counts the commit before it checks for a switchover, so that [#prepareSwitchover] cannot
+        /// miss it.
         private void beginCommit() {
             while (true) {
                 if (isCommitting.compareAndSet(false, true)) {
@@ -419,7 +420,7 @@ public final class LeaderLocks {
 
         @Override
         public boolean isLost() {
-            return term.number != LockTable.EVERY_TERM && replica.term() != term.number;
+            return term.number != LockTable.EVERY_TERM && store.term() != term.number;
         }
     }
 }

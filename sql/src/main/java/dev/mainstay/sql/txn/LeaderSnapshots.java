@@ -18,39 +18,39 @@ public final class LeaderSnapshots {
     /// The claim that this node led in `term` at the time `nanos`, with a state at `revision`.
     record Leadership(long term, long nanos, long revision) {}
 
-    private final ReplicatedStore replica;
+    private final ReplicatedStore store;
 
     /// The latest claim that a majority has confirmed. Volatile: written by [#prove].
     private volatile Leadership proven = new Leadership(0, 0, 0);
 
-    LeaderSnapshots(ReplicatedStore replica) {
-        this.replica = replica;
+    LeaderSnapshots(ReplicatedStore store) {
+        this.store = store;
     }
 
     /// Begins a statement with an unproven snapshot. Returns false and does nothing if this node
     /// does not lead.
     public boolean beginStatement(Transaction transaction) {
-        long term = replica.term();
+        long term = store.term();
         if (term == 0) {
             return false;
         }
-        var views = transaction.views();
+        var views = transaction.snapshots();
         if (views.assumed != null && views.assumed.term != term) {
             checkCatalog(views.assumed);
         }
         long nanos = System.nanoTime();
-        replica.catchUp();
+        store.catchUp();
         transaction.beginStatement(false);
-        views.assumed = new Leadership(term, nanos, views.seen().view().position().revision());
+        views.assumed = new Leadership(term, nanos, views.current().view().position().revision());
         return true;
     }
 
     /// Has a majority confirm that this node leads, which proves all assumptions made so far.
     /// Called before a switchover, so that open transactions do not fail because of later DDL.
     public void prove() {
-        var now = new Leadership(replica.term(), System.nanoTime(), 0);
-        replica.open(Recency.STRICT).close();
-        if (now.term != 0 && replica.term() == now.term) {
+        var now = new Leadership(store.term(), System.nanoTime(), 0);
+        store.open(Recency.STRICT).close();
+        if (now.term != 0 && store.term() == now.term) {
             proven = now;
         }
     }
@@ -58,10 +58,10 @@ public final class LeaderSnapshots {
     /// Checks a failed statement that began with [#beginStatement]. Throws 40001 if a stale
     /// snapshot may have caused the failure, and 57P03 if that cannot be determined.
     public void checkError(Transaction transaction) {
-        var assumed = transaction.views().assumed;
+        var assumed = transaction.snapshots().assumed;
         if (assumed != null && !isProven(assumed)) {
-            replica.open(Recency.STRICT).close();
-            if (replica.term() != assumed.term) {
+            store.open(Recency.STRICT).close();
+            if (store.term() != assumed.term) {
                 throw stale();
             }
         }
@@ -73,7 +73,7 @@ public final class LeaderSnapshots {
         if (assumed == null || effects.lockTerm() == assumed.term || isProven(assumed)) {
             return effects;
         }
-        if (effects.lockTerm() == 0 && replica.term() == assumed.term) {
+        if (effects.lockTerm() == 0 && store.term() == assumed.term) {
             return new Effects(
                     effects.id(),
                     effects.readAt(),
@@ -93,8 +93,8 @@ public final class LeaderSnapshots {
 
     private void checkCatalog(Leadership assumed) {
         if (!isProven(assumed)) {
-            replica.open(Recency.STRICT).close();
-            var epoch = replica.record(Keyspace.CATALOG_EPOCH.bytes());
+            store.open(Recency.STRICT).close();
+            var epoch = store.record(Keyspace.CATALOG_EPOCH.bytes());
             if (ReadSet.revision(epoch) > assumed.revision) {
                 throw stale();
             }

@@ -12,13 +12,13 @@ import java.util.function.IntPredicate;
 /// The registry of this node's transactions and sessions that hold locks, on whichever node leads.
 /// It reclaims their locks from a new leader, even while they wait for their clients. Thread-safe.
 public final class LocalLockOwners {
-    private final ReplicatedStore replica;
+    private final ReplicatedStore store;
     private final LeaderLocks locks;
     private final Set<OwnedLocks> all = ConcurrentHashMap.newKeySet();
 
-    LocalLockOwners(ReplicatedStore replica) {
-        this.replica = replica;
-        this.locks = new LeaderLocks(replica, this::reclaimAll);
+    LocalLockOwners(ReplicatedStore store) {
+        this.store = store;
+        this.locks = new LeaderLocks(store, this::reclaimAll);
     }
 
     LeaderLocks locks() {
@@ -31,8 +31,8 @@ public final class LocalLockOwners {
         if (isOnNode) {
             return locks.openOnNode(session);
         }
-        long term = replica.term();
-        return term == 0 ? replica.placeElsewhere(session) : locks.open(term, session);
+        long term = store.term();
+        return term == 0 ? store.openRemoteOwner(session) : locks.open(term, session);
     }
 
     void add(OwnedLocks owner) {
@@ -63,21 +63,21 @@ public final class LocalLockOwners {
 
     /// Lists the table and advisory locks of this node's sessions, and all locks that they wait
     /// for.
-    public List<LockStatus> show() {
+    public List<LockStatus> list() {
         var shown = new ArrayList<LockStatus>();
-        all.forEach(owner -> owner.show(shown));
+        all.forEach(owner -> owner.listInto(shown));
         return shown;
     }
 
-    /// Lists the same as [#show] for the sessions of other nodes. Empty unless this node leads.
-    public List<LockStatus> showForeign(IntPredicate isForeign) {
-        return replica.term() == 0 ? List.of() : locks.show(isForeign);
+    /// Lists the same as [#list] for the sessions of other nodes. Empty unless this node leads.
+    public List<LockStatus> listRemote(IntPredicate isForeign) {
+        return store.term() == 0 ? List.of() : locks.list(isForeign);
     }
 
     /// Returns the process ids of the sessions that block a session. All of them may be on any
     /// node.
     public List<Integer> blockers(int session) {
         var here = locks.blockers(session);
-        return !here.isEmpty() || replica.term() != 0 ? here : replica.blockersElsewhere(session);
+        return !here.isEmpty() || store.term() != 0 ? here : store.remoteBlockers(session);
     }
 }

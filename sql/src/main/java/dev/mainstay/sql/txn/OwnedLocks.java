@@ -45,7 +45,7 @@ final class OwnedLocks {
     /// The held modes of each key, as a bit set.
     private final Map<Key, Integer> held = new ConcurrentHashMap<>();
 
-    /// The requests that [#takeSoon] has sent, and the owner through which it sent them.
+    /// The requests that [#takePipelined] has sent, and the owner through which it sent them.
     private final List<LockRequest> pending = new ArrayList<>(0);
 
     private @Nullable LockOwner pendingAt;
@@ -60,7 +60,7 @@ final class OwnedLocks {
     private long announced;
 
     /// Volatile, like the next two: written under `mutex` or by a canceller, read by any thread.
-    private volatile @Nullable LockOwner holder;
+    private volatile @Nullable LockOwner owner;
 
     private volatile Loss loss = Loss.NONE;
     private volatile boolean isCancelled;
@@ -91,7 +91,7 @@ final class OwnedLocks {
     void beginStatement() {
         if (isCancelled) {
             isCancelled = false;
-            var present = holder;
+            var present = owner;
             if (present != null) {
                 present.resume();
             }
@@ -100,7 +100,7 @@ final class OwnedLocks {
 
     void cancel() {
         isCancelled = true;
-        var present = holder;
+        var present = owner;
         if (present != null) {
             present.cancel();
         }
@@ -118,16 +118,16 @@ final class OwnedLocks {
         return request.isIncludedIn(modes(request.key()));
     }
 
-    /// Takes a lock unless it is already held. Returns false only with [Wait#NEVER].
-    boolean take(LockRequest request, Wait wait) {
+    /// Takes a lock unless it is already held. Returns false only with [LockWait#NEVER].
+    boolean take(LockRequest request, LockWait wait) {
         return holds(request) || ask(request, wait);
     }
 
     /// Takes a lock even if a stronger one includes it.
-    boolean ask(LockRequest request, Wait wait) {
+    boolean ask(LockRequest request, LockWait wait) {
         return atLeader(present -> {
             checkKept(!request.isForReading());
-            boolean isTaken = present.take(request, wait == Wait.BLOCK, timeoutNanos);
+            boolean isTaken = present.take(request, wait == LockWait.BLOCK, timeoutNanos);
             if (isTaken) {
                 record(present, List.of(request));
             }
@@ -140,7 +140,7 @@ final class OwnedLocks {
     private void record(LockOwner granter, List<LockRequest> requests) {
         mutex.lock();
         try {
-            if (!granter.equals(holder) || granter.isLost()) {
+            if (!granter.equals(owner) || granter.isLost()) {
                 throw new LostException();
             }
             for (var request : requests) {
@@ -155,9 +155,9 @@ final class OwnedLocks {
         }
     }
 
-    boolean takeSoon(LockRequest request) {
-        var present = pending.isEmpty() ? holder : pendingAt;
-        if (present == null || holds(request) || !present.takeSoon(request, timeoutNanos)) {
+    boolean takePipelined(LockRequest request) {
+        var present = pending.isEmpty() ? owner : pendingAt;
+        if (present == null || holds(request) || !present.takePipelined(request, timeoutNanos)) {
             return false;
         }
         pendingAt = present;
@@ -165,7 +165,7 @@ final class OwnedLocks {
         return true;
     }
 
-    void awaitTaken(boolean isWanted) {
+    void awaitPipelined(boolean isWanted) {
         var granter = pendingAt;
         if (granter == null) {
             return;
@@ -175,19 +175,19 @@ final class OwnedLocks {
         pending.clear();
         boolean isGranted = false;
         try {
-            granter.awaitTaken(isWanted);
+            granter.awaitPipelined(isWanted);
             if (isWanted) {
                 record(granter, requests);
                 isGranted = true;
             }
         } catch (LostException _) {
             if (isWanted) {
-                requests.forEach(request -> take(request, Wait.BLOCK));
+                requests.forEach(request -> take(request, LockWait.BLOCK));
                 isGranted = true;
             }
         } finally {
             if (!isGranted) {
-                granter.awaitTaken(false);
+                granter.awaitPipelined(false);
                 var kept = new HashMap<Key, Integer>();
                 requests.forEach(request -> kept.put(request.key(), modes(request.key())));
                 reduce(kept);
@@ -217,7 +217,7 @@ final class OwnedLocks {
             kept.forEach((key, modes) ->
                     held.computeIfPresent(
                             key, (_, now) -> (now & modes) == 0 ? null : now & modes));
-            var present = holder;
+            var present = owner;
             if (present != null && !kept.isEmpty()) {
                 present.reduce(kept);
             }
@@ -268,11 +268,11 @@ final class OwnedLocks {
     /// @param commit the commit's id in the log, which differs from `number` if there is an
     ///   idempotency key
     long fence(OwnedLocks advisory, long number, TxnId commit) {
-        if (holder == null && advisory.holder == null) {
+        if (owner == null && advisory.owner == null) {
             return 0;
         }
         return atLeader(present -> {
-            var other = advisory.holder == null ? present : advisory.current();
+            var other = advisory.owner == null ? present : advisory.currentOwner();
             checkKept(true);
             advisory.checkKept(true);
             if (commit.high() != 0) {
@@ -288,7 +288,7 @@ final class OwnedLocks {
 
     /// Throws 40001 if a lock other than a read lock is lost. For a commit that writes nothing.
     void checkAtEnd() {
-        var present = holder;
+        var present = owner;
         if (present != null && present.isLost() && !holdsOnlyReadLocks()) {
             var _ = atLeader(LockOwner::tenure);
         }
@@ -326,7 +326,7 @@ final class OwnedLocks {
         while (true) {
             long tried = System.nanoTime();
             try {
-                return work.apply(current());
+                return work.apply(currentOwner());
             } catch (LostException _) {
                 // A long wait for a lock does not count as time without a leader.
                 long now = System.nanoTime();
@@ -349,11 +349,11 @@ final class OwnedLocks {
         LockSupport.parkNanos(RETRY_NANOS + Math.min(waitedNanos / 16, 10 * RETRY_NANOS));
     }
 
-    private LockOwner current() {
-        var present = holder;
+    private LockOwner currentOwner() {
+        var present = owner;
         while (present == null || present.isLost()) {
             moveFrom(present);
-            present = holder;
+            present = owner;
             if (present != null && present.isLost()) {
                 throw new LostException();
             }
@@ -366,19 +366,19 @@ final class OwnedLocks {
         var next = owners.open(session, isOnNode);
         mutex.lock();
         try {
-            if (Objects.equals(former, holder)) {
+            if (Objects.equals(former, owner)) {
                 if (former == null) {
                     owners.add(this);
                 } else {
                     reclaim(former, next);
                 }
-                holder = next;
+                owner = next;
                 if (isCancelled) {
                     next.cancel();
                 }
             }
         } finally {
-            boolean isUsed = next.equals(holder);
+            boolean isUsed = next.equals(owner);
             mutex.unlock();
             var unused = isUsed ? former : next;
             if (unused != null) {
@@ -403,7 +403,7 @@ final class OwnedLocks {
     /// Returns true if the leader is lost and the caller must run [#recoverInBackground]. Any
     /// thread.
     boolean beginRecovery() {
-        var present = holder;
+        var present = owner;
         return present != null && present.isLost() && isRecovering.compareAndSet(false, true);
     }
 
@@ -417,7 +417,7 @@ final class OwnedLocks {
 
     /// Tries once to reclaim the locks if their leader is lost. Any thread.
     void recover() {
-        var present = holder;
+        var present = owner;
         try {
             if (present != null && present.isLost()) {
                 moveFrom(present);
@@ -428,7 +428,7 @@ final class OwnedLocks {
     }
 
     /// Adds the held table and advisory locks and the awaited lock to a list. Any thread.
-    void show(List<LockStatus> shown) {
+    void listInto(List<LockStatus> shown) {
         int pid = session;
         if (pid != 0) {
             held.forEach((key, modes) -> {
@@ -445,7 +445,7 @@ final class OwnedLocks {
 
     /// Returns the awaited lock, or null. Any thread.
     @Nullable LockStatus awaited() {
-        var present = holder;
+        var present = owner;
         return present == null ? null : present.awaited();
     }
 
@@ -461,18 +461,18 @@ final class OwnedLocks {
 
     /// Undoes [#detach].
     void takeBack(LockOwner detached) {
-        holder = detached;
+        owner = detached;
         owners.add(this);
     }
 
     private @Nullable LockOwner leave() {
-        if (holder == null) {
+        if (owner == null) {
             return null;
         }
         mutex.lock();
         try {
-            var present = holder;
-            holder = null;
+            var present = owner;
+            owner = null;
             owners.remove(this);
             return present;
         } finally {
@@ -484,7 +484,7 @@ final class OwnedLocks {
     void release() {
         var granter = pendingAt;
         if (granter != null) {
-            granter.awaitTaken(false);
+            granter.awaitPipelined(false);
             pendingAt = null;
             pending.clear();
         }

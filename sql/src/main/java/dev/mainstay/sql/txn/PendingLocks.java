@@ -13,7 +13,7 @@ final class PendingLocks {
     /// The most requests in flight before their replies are awaited.
     private static final int MAX = 1_000;
 
-    private final ReplicatedStore replica;
+    private final ReplicatedStore store;
     private final OwnedLocks locks;
 
     /// For each key that is being inserted, the action to run if another transaction has stored it.
@@ -22,14 +22,14 @@ final class PendingLocks {
     /// The number of requests in flight.
     private int count;
 
-    PendingLocks(ReplicatedStore replica, OwnedLocks locks) {
-        this.replica = replica;
+    PendingLocks(ReplicatedStore store, OwnedLocks locks) {
+        this.store = store;
         this.locks = locks;
     }
 
     /// Sends a request. Returns false if the caller must take the lock synchronously instead.
-    boolean add(Key key, Strength strength, @Nullable Runnable clash) {
-        if (!locks.takeSoon(new LockRequest(key, strength.mode()))) {
+    boolean add(Key key, RowLockMode strength, @Nullable Runnable clash) {
+        if (!locks.takePipelined(new LockRequest(key, strength.mode()))) {
             return false;
         }
         if (clash != null) {
@@ -48,9 +48,9 @@ final class PendingLocks {
             return;
         }
         count = 0;
-        locks.awaitTaken(true);
+        locks.awaitPipelined(true);
         for (var claim : clashes.entrySet()) {
-            if (replica.record(claim.getKey().bytes()) != null) {
+            if (store.record(claim.getKey().bytes()) != null) {
                 claim.getValue().run();
             }
         }
@@ -62,7 +62,7 @@ final class PendingLocks {
         clashes.clear();
         if (count > 0) {
             count = 0;
-            locks.awaitTaken(false);
+            locks.awaitPipelined(false);
         }
     }
 }

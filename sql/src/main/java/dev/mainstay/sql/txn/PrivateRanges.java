@@ -30,7 +30,7 @@ final class PrivateRanges {
     /// The size of one log command, well below the limit of an entry.
     private static final long PIECE_BYTES = 700 << 10;
 
-    private final ReplicatedStore replica;
+    private final ReplicatedStore store;
     private final WriteBuffer buffer;
     private final Runnable announcement;
     private final List<Range> ranges = new ArrayList<>();
@@ -57,8 +57,8 @@ final class PrivateRanges {
     }
 
     /// @param announcement tells the leader that the transaction is open
-    PrivateRanges(ReplicatedStore replica, WriteBuffer buffer, Runnable announcement) {
-        this.replica = replica;
+    PrivateRanges(ReplicatedStore store, WriteBuffer buffer, Runnable announcement) {
+        this.store = store;
         this.buffer = buffer;
         this.announcement = announcement;
     }
@@ -95,7 +95,7 @@ final class PrivateRanges {
         }
         var view = view(key, command);
         var before = view == null ? null : view.record(key);
-        return ReadSet.revision(replica.record(key)) != ReadSet.revision(before);
+        return ReadSet.revision(store.record(key)) != ReadSet.revision(before);
     }
 
     /// Lets a new command see the rows that earlier commands sent ahead.
@@ -106,7 +106,7 @@ final class PrivateRanges {
             if (!areOthersOpen) {
                 close();
             }
-            views.put(command, replica.open());
+            views.put(command, store.open());
             isStale = false;
         }
     }
@@ -158,7 +158,7 @@ final class PrivateRanges {
     }
 
     private static byte[] note(Range range) {
-        return DeadRanges.key(DeadRanges.FILLING, range.from);
+        return DeadRanges.key(DeadRanges.LOADING, range.from);
     }
 
     /// Commits a batch. Fails if the leader has deleted a marker, because rows stored after that
@@ -170,8 +170,8 @@ final class PrivateRanges {
                 notes.add(new Expect.Present(Key.wrap(note(range))));
             }
         }
-        var effects = new ReplicatedStore.Effects(replica.newId(), List.copyOf(writes), notes);
-        if (replica.commit(effects) != ReplicatedStore.Answer.COMMITTED) {
+        var effects = new ReplicatedStore.Effects(store.newId(), List.copyOf(writes), notes);
+        if (store.commit(effects) != ReplicatedStore.CommitResult.COMMITTED) {
             throw new SqlException(
                             SqlState.T_R_SERIALIZATION_FAILURE,
                             "could not serialize access because the transaction was given up")

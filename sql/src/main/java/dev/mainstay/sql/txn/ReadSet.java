@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// when the commit is applied. Not thread-safe.
 public final class ReadSet {
 
-    private final ReplicatedStore replica;
+    private final ReplicatedStore store;
     private final WriteBuffer buffer;
-    private final PrivateRanges fresh;
+    private final PrivateRanges privateRanges;
     private final Map<Key, Expect> keys = new HashMap<>();
     private final List<KeyRange> ranges = new ArrayList<>();
 
@@ -36,51 +36,52 @@ public final class ReadSet {
     /// A savepoint of the read set.
     record State(int changes, int ranges, long rangesAt) {}
 
-    /// @param fresh ranges that no other transaction can change, and that need no validation
-    ReadSet(ReplicatedStore replica, WriteBuffer buffer, PrivateRanges fresh) {
-        this.replica = replica;
+    /// @param privateRanges ranges that no other transaction can change, and that need no
+    ///   validation
+    ReadSet(ReplicatedStore store, WriteBuffer buffer, PrivateRanges privateRanges) {
+        this.store = store;
         this.buffer = buffer;
-        this.fresh = fresh;
+        this.privateRanges = privateRanges;
     }
 
     /// Makes the commit fail with 40001 unless the key's newest version still has `revision`. Does
     /// nothing for revision 0, which stands for the transaction's own write.
     public void expectRevision(byte[] key, long revision) {
         if (revision != 0) {
-            on(new Expect.AtRevision(Key.wrap(key), revision));
+            add(new Expect.AtRevision(Key.wrap(key), revision));
         }
     }
 
     /// Makes the commit fail with 40001 if the key is inserted, changed or deleted from now on.
-    public void expectSeen(byte[] key) {
+    public void expectCurrent(byte[] key) {
         if (buffer.get(key) == null) {
-            onRecord(key, replica.record(key));
+            addRecord(key, store.record(key));
         }
     }
 
     /// Makes the commit fail with 40001 unless the key still exists.
     public void expectPresent(byte[] key) {
         if (buffer.get(key) == null) {
-            on(new Expect.Present(Key.wrap(key)));
+            add(new Expect.Present(Key.wrap(key)));
         }
     }
 
     /// Makes the commit fail with 40001 if the key exists.
     public void expectAbsent(byte[] key) {
         if (buffer.get(key) == null) {
-            on(new Expect.Absent(Key.wrap(key)));
+            add(new Expect.Absent(Key.wrap(key)));
         }
     }
 
     /// Makes the commit fail with 40001 if anything in the range changes from now on.
     public void expectUnchanged(byte[] from, byte[] to) {
-        try (var now = replica.open()) {
-            onRange(new KeyRange(Key.wrap(from), Key.wrap(to)), now.position().revision());
+        try (var now = store.open()) {
+            addRange(new KeyRange(Key.wrap(from), Key.wrap(to)), now.position().revision());
         }
     }
 
     /// Returns the 40001 error for a concurrent "update" or "delete".
-    static SqlException broken(String change) {
+    static SqlException concurrentChange(String change) {
         return new SqlException(
                 SqlState.T_R_SERIALIZATION_FAILURE,
                 "could not serialize access due to concurrent " + change);
@@ -100,12 +101,12 @@ public final class ReadSet {
     ///
     /// @param known the key's record in the snapshot
     static void checkUnchanged(
-            byte @Nullable [] record, byte @Nullable [] known, Strength strength) {
+            byte @Nullable [] record, byte @Nullable [] known, RowLockMode strength) {
         if (revision(record) != revision(known)
-                && (strength.mode() > Strength.KEY_SHARE.mode() || record == null)) {
+                && (strength.mode() > RowLockMode.KEY_SHARE.mode() || record == null)) {
             // PostgreSQL names a deletion only to a statement that writes the row.
-            boolean isWriter = strength == Strength.REMOVAL || strength == Strength.REWRITE;
-            throw broken(record == null && isWriter ? "delete" : "update");
+            boolean isWriter = strength == RowLockMode.REMOVAL || strength == RowLockMode.REWRITE;
+            throw concurrentChange(record == null && isWriter ? "delete" : "update");
         }
     }
 
@@ -115,9 +116,9 @@ public final class ReadSet {
     }
 
     /// Expects the key to keep this record, or to stay absent if the record is null.
-    void onRecord(byte[] key, byte @Nullable [] record) {
+    void addRecord(byte[] key, byte @Nullable [] record) {
         var stored = Key.wrap(key);
-        on(
+        add(
                 record == null
                         ? new Expect.Absent(stored)
                         : new Expect.AtRevision(stored, VersionRecords.modRevision(record)));
@@ -125,8 +126,8 @@ public final class ReadSet {
 
     /// Adds an expectation. The first expectation for a key stays, unless it only requires that the
     /// key exists.
-    void on(Expect expect) {
-        if (fresh.contains(expect.key().bytes())) {
+    void add(Expect expect) {
+        if (privateRanges.contains(expect.key().bytes())) {
             return;
         }
         var before = keys.putIfAbsent(expect.key(), expect);
@@ -165,7 +166,7 @@ public final class ReadSet {
     }
 
     /// Expects that the range has not changed since `revision`.
-    void onRange(KeyRange range, long revision) {
+    void addRange(KeyRange range, long revision) {
         rangesAt = ranges.isEmpty() ? revision : Math.min(rangesAt, revision);
         ranges.add(range);
     }

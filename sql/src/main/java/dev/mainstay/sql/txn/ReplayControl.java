@@ -65,9 +65,9 @@ public final class ReplayControl {
     }
 
     /// Ends the pause and the delay if they may no longer last. Must be called periodically.
-    public void look() {
+    public void resumeIfForced() {
         if (shown != null && isForced.getAsBoolean()) {
-            goOn();
+            endPauseAndDelay();
         }
     }
 
@@ -106,7 +106,7 @@ public final class ReplayControl {
         }
     }
 
-    private synchronized void goOn() {
+    private synchronized void endPauseAndDelay() {
         isPaused = false;
         endDelay();
     }
@@ -121,7 +121,7 @@ public final class ReplayControl {
 
     /// Returns the view that local reads must use, or null if they see the newest state.
     public @Nullable ReadView view() {
-        look();
+        resumeIfForced();
         for (var present = shown; present != null; present = shown) {
             var view = present.join();
             if (view != null) {

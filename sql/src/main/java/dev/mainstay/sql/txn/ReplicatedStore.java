@@ -43,7 +43,7 @@ public interface ReplicatedStore {
     /// Returns a remote view of a snapshot that was exported on another node, or null if no
     /// reachable node knows the name. Afterwards this node's state is at least as new as the
     /// snapshot.
-    default @Nullable ReadView exportedElsewhere(String name) {
+    default @Nullable ReadView openRemoteSnapshot(String name) {
         return null;
     }
 
@@ -93,22 +93,22 @@ public interface ReplicatedStore {
     /// 57P03 if there is none.
     ///
     /// @param session the process id of the owner's session
-    LockOwner placeElsewhere(int session);
+    LockOwner openRemoteOwner(int session);
 
     /// Asks the leader which sessions block a session. Empty if no leader responds.
-    List<Integer> blockersElsewhere(int session);
+    List<Integer> remoteBlockers(int session);
 
-    /// See [Database#countElsewhere].
-    byte[] countElsewhere(byte[] question);
+    /// See [Database#sendSequenceRequest].
+    byte[] sendSequenceRequest(byte[] question);
 
     /// Waits until the standbys that the rule names have everything committed here so far. Returns
     /// false if the wait was given up.
     ///
     /// @param goesOn polled during the wait; false gives up
-    boolean awaitCopies(SyncStandbyRule copies, BooleanSupplier goesOn);
+    boolean awaitStandbys(SyncStandbyRule copies, BooleanSupplier goesOn);
 
-    /// Records how long one commit spent in all its calls of [#awaitCopies].
-    default void waitedForCopies(long nanos) {}
+    /// Records how long one commit spent in all its calls of [#awaitStandbys].
+    default void recordStandbyWait(long nanos) {}
 
     /// Waits until this node has applied everything that it knew to be committed at the time of the
     /// call.
@@ -122,11 +122,11 @@ public interface ReplicatedStore {
     /// Proposes the effects and waits until they are applied on this node. A conflict is a result
     /// and not an exception, since it happens to correct programs. Error 08007 names the id of the
     /// effects, so they must belong to a client's own transaction.
-    Answer commitForClient(Effects effects);
+    CommitResult commitForClient(Effects effects);
 
     /// Like [#commitForClient], for the engine's own writes, such as a block of a sequence or a
     /// part of a load. Never fails with 08007.
-    default Answer commit(Effects effects) {
+    default CommitResult commit(Effects effects) {
         return InternalCommits.run(() -> commitForClient(effects));
     }
 
@@ -134,8 +134,10 @@ public interface ReplicatedStore {
     /// node, leading in their `lockTerm`, appended them to its log before they were decided. In
     /// that case `onOutcome` is called once, on any thread, and must not block. Otherwise behaves
     /// like [#commitForClient].
-    default @Nullable Answer commitEarly(
-            Effects effects, SessionAsyncCommits.Author author, Consumer<TransactionStatus> over) {
+    default @Nullable CommitResult commitAsync(
+            Effects effects,
+            SessionAsyncCommits.Author author,
+            Consumer<TransactionStatus> onOutcome) {
         return commitForClient(effects);
     }
 
@@ -197,7 +199,7 @@ public interface ReplicatedStore {
         }
     }
 
-    enum Answer {
+    enum CommitResult {
         COMMITTED,
         CONFLICT,
         /// The leader that granted the locks no longer leads.

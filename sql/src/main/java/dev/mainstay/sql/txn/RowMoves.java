@@ -26,8 +26,8 @@ public final class RowMoves {
     private static final int PIECE = 5_000;
 
     private final Transaction transaction;
-    private final ReplicatedStore replica;
-    private final PrivateRanges fresh;
+    private final ReplicatedStore store;
+    private final PrivateRanges privateRanges;
 
     /// For each row that this transaction has moved, by its new key: the key that other
     /// transactions know.
@@ -38,10 +38,10 @@ public final class RowMoves {
 
     private record Change(Key key, @Nullable Key before) {}
 
-    RowMoves(Transaction transaction, ReplicatedStore replica, PrivateRanges fresh) {
-        this.fresh = fresh;
+    RowMoves(Transaction transaction, ReplicatedStore store, PrivateRanges privateRanges) {
+        this.privateRanges = privateRanges;
         this.transaction = transaction;
-        this.replica = replica;
+        this.store = store;
     }
 
     /// A row's new key, and the revision since which it has that key.
@@ -115,14 +115,14 @@ public final class RowMoves {
     /// first marker counts, and only if the row existed until then.
     public @Nullable Move find(byte[] row, long since) {
         long from = Math.max(since, snapshotRevision());
-        var now = replica.record(row);
-        if (fresh.contains(row) || (now != null && ReadSet.revision(now) <= from)) {
+        var now = store.record(row);
+        if (privateRanges.contains(row) || (now != null && ReadSet.revision(now) <= from)) {
             return null;
         }
-        try (var view = replica.open()) {
+        try (var view = store.open()) {
             var note = view.history().firstWrittenAfter(Key.wrap(key(row)), from);
             if (note == null) {
-                return now != null && replica.hasExistedSince(row, from)
+                return now != null && store.hasExistedSince(row, from)
                         ? null
                         : new Move(null, from);
             }
@@ -141,13 +141,13 @@ public final class RowMoves {
     public boolean endsInCode(byte[] row) {
         var own = transaction.buffer.get(row);
         return own != null
-                && own.depth() > transaction.views().depth()
-                && !fresh.contains(row)
-                && ReadSet.revision(replica.record(row)) > snapshotRevision();
+                && own.depth() > transaction.snapshots().depth()
+                && !privateRanges.contains(row)
+                && ReadSet.revision(store.record(row)) > snapshotRevision();
     }
 
     private long snapshotRevision() {
-        return transaction.views().seen().view().position().revision();
+        return transaction.snapshots().current().view().position().revision();
     }
 
     private static byte[] key(byte[] row) {

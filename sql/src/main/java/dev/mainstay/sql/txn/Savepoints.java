@@ -11,7 +11,7 @@ final class Savepoints {
     private final WriteBuffer buffer;
     private final DeferredChecks deferred;
     private final RowMoves moves;
-    private final ReadSet reliance;
+    private final ReadSet readSet;
     private final OwnedLocks locks;
     private final TablesInUse tables;
     private final List<Mark> marks = new ArrayList<>();
@@ -30,14 +30,14 @@ final class Savepoints {
             WriteBuffer buffer,
             DeferredChecks deferred,
             RowMoves moves,
-            ReadSet reliance,
+            ReadSet readSet,
             OwnedLocks locks,
             TablesInUse tables) {
         this.tables = tables;
         this.buffer = buffer;
         this.deferred = deferred;
         this.moves = moves;
-        this.reliance = reliance;
+        this.readSet = readSet;
         this.locks = locks;
     }
 
@@ -47,7 +47,7 @@ final class Savepoints {
                         buffer.mark(),
                         deferred.mark(),
                         moves.mark(),
-                        reliance.mark(),
+                        readSet.mark(),
                         locks.mark()));
         return marks.size() - 1;
     }
@@ -63,7 +63,7 @@ final class Savepoints {
 
         if (!isReadRelied) {
             // Other transactions may change what only the undone work depended on.
-            reliance.rollbackTo(mark.relied);
+            readSet.rollbackTo(mark.relied);
         }
         marks.subList(number + 1, marks.size()).clear();
     }
@@ -80,7 +80,7 @@ final class Savepoints {
     }
 
     /// Invalidates all existing marks. Returns the argument for [#restore], which undoes that.
-    int makeVoid() {
+    int invalidateAll() {
         int before = voidMarks;
         voidMarks = marks.size();
         return before;

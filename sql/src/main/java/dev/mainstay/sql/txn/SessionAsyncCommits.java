@@ -14,7 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /// begins and awaits them; any thread reports an outcome.
 public final class SessionAsyncCommits {
 
-    private static final long LOOK_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ReentrantLock monitor = new ReentrantLock();
@@ -47,7 +47,7 @@ public final class SessionAsyncCommits {
     }
 
     /// Whether the outcome of any commit is still unknown.
-    public boolean isUnderWay() {
+    public boolean isInFlight() {
         return open.get() > 0;
     }
 
@@ -104,7 +104,7 @@ public final class SessionAsyncCommits {
                                     "This session has committed with synchronous_commit = off,"
                                             + " and nobody can tell what became of that.");
                 }
-                var _ = news.await(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = news.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -120,7 +120,7 @@ public final class SessionAsyncCommits {
     }
 
     /// Throws 40001 if a commit was lost since [#beginTransaction]: a transaction must not survive
-    /// its predecessors. Call [#isUnderWay] before this method, not after it.
+    /// its predecessors. Call [#isInFlight] before this method, not after it.
     public void checkNothingLost() {
         if (losses.get() != lossesBefore) {
             throw new SqlException(

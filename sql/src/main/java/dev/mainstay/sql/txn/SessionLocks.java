@@ -70,20 +70,25 @@ public final class SessionLocks {
     /// Returns the row lock mode that stands for an advisory lock. All builds must use the same
     /// modes, so that their locks conflict in a mixed cluster.
     private static int mode(boolean isShared) {
-        return (isShared ? Strength.SHARE : Strength.UPDATE).mode();
+        return (isShared ? RowLockMode.SHARE : RowLockMode.UPDATE).mode();
     }
 
     public static boolean isShared(LockStatus advisory) {
         return advisory.request().mode() == mode(true);
     }
 
-    /// Takes an advisory lock. Returns false only with [Wait#NEVER]. A lock that the session
+    /// Takes an advisory lock. Returns false only with [LockWait#NEVER]. A lock that the session
     /// already holds keeps its scope.
     ///
     /// @param isOnNode whether a new lock conflicts only with locks on this node
     /// @param check throws if the statement is cancelled
     public boolean take(
-            Name name, boolean isShared, boolean isOnNode, Wait wait, long millis, Runnable check) {
+            Name name,
+            boolean isShared,
+            boolean isOnNode,
+            LockWait wait,
+            long millis,
+            Runnable check) {
         var request = new LockRequest(name.key(), mode(isShared));
         use.lock();
         try {
@@ -108,7 +113,7 @@ public final class SessionLocks {
         }
     }
 
-    private static boolean take(OwnedLocks owner, LockRequest request, Wait wait) {
+    private static boolean take(OwnedLocks owner, LockRequest request, LockWait wait) {
         try {
             return owner.take(request, wait);
         } catch (RuntimeException e) {

@@ -16,9 +16,9 @@ import java.util.Set;
 /// lock keeps out all DDL that matters to the statement.
 public final class TablesInUse {
     private final Transaction transaction;
-    private final ReplicatedStore replica;
+    private final ReplicatedStore store;
     private final OwnedLocks locks;
-    private final ReadSet reliance;
+    private final ReadSet readSet;
 
     /// The tables that are locked and were found unchanged, with a bit set of the lock modes.
     private final Map<Integer, Integer> checked = new HashMap<>();
@@ -34,14 +34,14 @@ public final class TablesInUse {
 
     private boolean locksReads;
 
-    TablesInUse(Transaction transaction, ReplicatedStore replica, ReadSet reliance) {
+    TablesInUse(Transaction transaction, ReplicatedStore store, ReadSet readSet) {
         this.transaction = transaction;
-        this.replica = replica;
+        this.store = store;
         this.locks = transaction.locks;
-        this.reliance = reliance;
+        this.readSet = readSet;
     }
 
-    boolean lock(int relation, byte[] descriptor, int mode, Wait wait) {
+    boolean lock(int relation, byte[] descriptor, int mode, LockWait wait) {
         var request = LockRequest.ofTable(relation, mode);
         if (locks.holds(request)) {
             return true;
@@ -51,7 +51,7 @@ public final class TablesInUse {
             return false;
         }
         isLockNewer = true;
-        if (mode >= TableLockMode.SHARE && !replica.allows(Feature.FENCED_LOCKS)) {
+        if (mode >= TableLockMode.SHARE && !store.allows(Feature.FENCED_LOCKS)) {
             renew(descriptor);
         }
         return true;
@@ -60,10 +60,10 @@ public final class TablesInUse {
     /// Has the leader renew a descriptor (see [DescriptorRenewals]), and keeps the new revision
     /// from failing this transaction.
     private void renew(byte[] descriptor) {
-        long before = ReadSet.revision(replica.record(descriptor));
+        long before = ReadSet.revision(store.record(descriptor));
         locks.renew(transaction.number.get(), descriptor);
-        replica.open(Recency.STRICT).close();
-        reliance.renew(Key.wrap(descriptor), before, ReadSet.revision(replica.record(descriptor)));
+        store.open(Recency.STRICT).close();
+        readSet.renew(Key.wrap(descriptor), before, ReadSet.revision(store.record(descriptor)));
     }
 
     /// Sets whether reading takes table locks. A session on a standby takes none.
@@ -77,7 +77,7 @@ public final class TablesInUse {
         if (!locksReads || locks.holds(LockRequest.ofTable(relation, TableLockMode.ACCESS_SHARE))) {
             return true;
         }
-        var _ = lock(relation, descriptor, TableLockMode.ACCESS_SHARE, Wait.BLOCK);
+        var _ = lock(relation, descriptor, TableLockMode.ACCESS_SHARE, LockWait.BLOCK);
         // With READ COMMITTED the caller renews its snapshot anyway.
         return transaction.isolation() == Isolation.READ_COMMITTED || isCurrent(descriptor);
     }
@@ -100,7 +100,7 @@ public final class TablesInUse {
         if ((checked.getOrDefault(relation, 0) & 1 << mode) != 0) {
             return true;
         }
-        var _ = lock(relation, descriptor, mode, Wait.BLOCK);
+        var _ = lock(relation, descriptor, mode, LockWait.BLOCK);
         if (!isCurrent(descriptor)) {
 
             return false;
@@ -114,7 +114,7 @@ public final class TablesInUse {
             return true;
         }
         var seen = transaction.getCommitted(descriptor);
-        return (seen == null ? 0 : seen.revision()) == ReadSet.revision(replica.record(descriptor));
+        return (seen == null ? 0 : seen.revision()) == ReadSet.revision(store.record(descriptor));
     }
 
     /// Whether the transaction has written or deleted a catalog object.
@@ -135,20 +135,20 @@ public final class TablesInUse {
                 isLockNewer && transaction.isolation() == Isolation.READ_COMMITTED && isBehind();
         isLockNewer = false;
         if (isRenewed) {
-            transaction.views().begin(replica.open(), transaction.seenCommand());
+            transaction.snapshots().begin(store.open(), transaction.currentCommand());
         }
         return isRenewed;
     }
 
     /// Whether this node has applied anything since the current snapshot.
     private boolean isBehind() {
-        return replica.lsn() > transaction.views().seen().view().position().lsn();
+        return store.lsn() > transaction.snapshots().current().view().position().lsn();
     }
 
     /// Lets the next statement take the snapshot that REPEATABLE READ and SERIALIZABLE keep. For a
     /// transaction that has only read the catalog so far.
     public void deferSnapshot() {
-        transaction.views().makeProvisional();
+        transaction.snapshots().makeProvisional();
     }
 
     /// Whether the current statement may restart with a newer snapshot: under READ COMMITTED, or if

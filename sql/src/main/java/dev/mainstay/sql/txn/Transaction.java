@@ -29,7 +29,7 @@ public final class Transaction {
     /// A larger buffer sends the rows of its private ranges ahead before it commits.
     private static final long COMMAND_BYTES = 1 << 20;
 
-    private final ReplicatedStore replica;
+    private final ReplicatedStore store;
 
     final TransactionId number;
     final OwnedLocks locks;
@@ -37,14 +37,14 @@ public final class Transaction {
     private final Isolation isolation;
     private final boolean isReadOnly;
     final WriteBuffer buffer = new WriteBuffer();
-    private final PrivateRanges fresh;
-    private final ReadSet reliance;
+    private final PrivateRanges privateRanges;
+    private final ReadSet readSet;
 
     private final TablesInUse tables;
 
     private final DeferredChecks deferred = new DeferredChecks();
-    private final StatementViews views = new StatementViews();
-    private final PendingLocks claims;
+    private final TransactionSnapshots snapshots = new TransactionSnapshots();
+    private final PendingLocks pendingLocks;
 
     private int command;
 
@@ -61,27 +61,27 @@ public final class Transaction {
     private final Savepoints savepoints;
 
     Transaction(
-            ReplicatedStore replica,
+            ReplicatedStore store,
             LongConsumer begun,
             LocalLockOwners owners,
             SessionLocks session,
             Isolation isolation,
             boolean isReadOnly,
             long lockTimeoutNanos) {
-        this.replica = replica;
-        number = new TransactionId(replica, begun);
+        this.store = store;
+        number = new TransactionId(store, begun);
         this.session = session;
         this.locks = new OwnedLocks(owners, session.processId(), false);
         locks.setTimeout(lockTimeoutNanos);
         this.isolation = isolation;
         this.isReadOnly = isReadOnly;
-        fresh = new PrivateRanges(replica, buffer, () -> locks.announce(number.publish()));
-        reliance = new ReadSet(replica, buffer, fresh);
-        tables = new TablesInUse(this, replica, reliance);
-        claims = new PendingLocks(replica, locks);
-        moves = new RowMoves(this, replica, fresh);
+        privateRanges = new PrivateRanges(store, buffer, () -> locks.announce(number.publish()));
+        readSet = new ReadSet(store, buffer, privateRanges);
+        tables = new TablesInUse(this, store, readSet);
+        pendingLocks = new PendingLocks(store, locks);
+        moves = new RowMoves(this, store, privateRanges);
 
-        savepoints = new Savepoints(buffer, deferred, moves, reliance, locks, tables);
+        savepoints = new Savepoints(buffer, deferred, moves, readSet, locks, tables);
     }
 
     public Isolation isolation() {
@@ -98,7 +98,7 @@ public final class Transaction {
     }
 
     /// Whether the transaction has an id, or will get one because it has written.
-    public boolean isNumbered() {
+    public boolean hasId() {
         return number.known() != 0 || !buffer.isEmpty();
     }
 
@@ -110,13 +110,12 @@ public final class Transaction {
         isCancelled = false;
         command++;
         locks.beginStatement();
-        fresh.beginCommand(command, views.hasOthers());
-        if (views.hasBegun() && isolation != Isolation.READ_COMMITTED) {
-            views.show(command);
+        privateRanges.beginCommand(command, snapshots.hasOthers());
+        if (snapshots.hasBegun() && isolation != Isolation.READ_COMMITTED) {
+            snapshots.setCommand(command);
         } else {
-            views.begin(
-                    isProven || recency.isLocal() ? replica.open(recency) : replica.open(),
-                    command);
+            snapshots.begin(
+                    isProven || recency.isLocal() ? store.open(recency) : store.open(), command);
 
             tables.noteSnapshot();
         }
@@ -124,72 +123,72 @@ public final class Transaction {
 
     public void nextCommand() {
         command++;
-        fresh.beginCommand(command, views.hasOthers());
-        views.show(command);
+        privateRanges.beginCommand(command, snapshots.hasOthers());
+        snapshots.setCommand(command);
     }
 
     /// Returns the command number of the current statement.
-    public int seenCommand() {
-        return views.seen().command();
+    public int currentCommand() {
+        return snapshots.current().command();
     }
 
-    /// Returns the newest command number. It exceeds [#seenCommand] once a function or trigger has
-    /// run statements of its own.
+    /// Returns the newest command number. It exceeds [#currentCommand] once a function or trigger
+    /// has run statements of its own.
     public int lastCommand() {
         return command;
     }
 
-    public @Nullable Row get(byte[] key) {
-        var now = views.seen();
+    public @Nullable StoredRow get(byte[] key) {
+        var now = snapshots.current();
         var own = buffer.get(key);
         var visible = own == null ? null : own.seenBy(now.command());
         if (visible != null) {
-            return visible.value() == null ? null : new Row(visible.value(), 0, 0);
+            return visible.value() == null ? null : new StoredRow(visible.value(), 0, 0);
         }
-        var ahead = fresh.view(key, now.command());
+        var ahead = privateRanges.view(key, now.command());
         if (ahead != null) {
-            return Row.of(ahead.record(key));
+            return StoredRow.of(ahead.record(key));
         }
         var record = now.view().record(key);
         if (isolation == Isolation.SERIALIZABLE && !isReadOnly) {
-            reliance.onRecord(key, record);
+            readSet.addRecord(key, record);
         }
-        return Row.of(record);
+        return StoredRow.of(record);
     }
 
     /// Like [#get], but ignores own writes and adds nothing to the read set. For the catalog, which
     /// declares its dependencies itself.
-    public @Nullable Row getCommitted(byte[] key) {
-        return Row.of(views.seen().view().record(key));
+    public @Nullable StoredRow getCommitted(byte[] key) {
+        return StoredRow.of(snapshots.current().view().record(key));
     }
 
     /// Like an ascending [#scan], but ignores own writes and adds nothing to the read set.
     public KeyCursor scanCommitted(byte[] from, byte[] to) {
-        var stored = views.seen().view().records(from, to, false);
+        var stored = snapshots.current().view().records(from, to, false);
         return new MergedCursor(stored, new WriteBuffer(), 0, from, to, false);
     }
 
     /// Returns this transaction's latest write of a key, or else its newest committed version,
     /// regardless of the snapshot. For unique and foreign key checks, and for a row whose lock was
     /// waited for. The caller must hold the key's lock.
-    public @Nullable Row getNewest(byte[] key) {
+    public @Nullable StoredRow getNewest(byte[] key) {
         var own = buffer.get(key);
         if (own != null) {
-            return own.value() == null ? null : new Row(own.value(), 0, 0);
+            return own.value() == null ? null : new StoredRow(own.value(), 0, 0);
         }
-        return Row.of(replica.record(key));
+        return StoredRow.of(store.record(key));
     }
 
     /// Scans the rows with `from <= key < to`. Under SERIALIZABLE the range joins the read set.
     public KeyCursor scan(byte[] from, byte @Nullable [] to, boolean isDescending) {
-        var now = views.seen();
-        var ahead = fresh.view(from, now.command());
+        var now = snapshots.current();
+        var ahead = privateRanges.view(from, now.command());
         if (ahead != null) {
             return merged(ahead, now.command(), from, to, isDescending);
         }
         if (isolation == Isolation.SERIALIZABLE && !isReadOnly) {
             long revision = now.view().position().revision();
-            reliance.onRange(
+            readSet.addRange(
                     new KeyRange(Key.copyOf(from), to == null ? null : Key.copyOf(to)), revision);
         }
         return merged(now.view(), now.command(), from, to, isDescending);
@@ -198,8 +197,8 @@ public final class Transaction {
     /// Like [#scan], but over the newest committed state and all own writes.
     public KeyCursor scanNewest(byte[] from, byte @Nullable [] to) {
         // The cursor's view will lack rows that are sent ahead during the scan, so they are copied.
-        var own = fresh.contains(from) ? buffer.copy(from, to) : buffer;
-        try (var view = replica.open()) {
+        var own = privateRanges.contains(from) ? buffer.copy(from, to) : buffer;
+        try (var view = store.open()) {
             var stored = view.records(from, to, false);
             return new MergedCursor(stored, own, Integer.MAX_VALUE, from, to, false);
         }
@@ -224,7 +223,7 @@ public final class Transaction {
             throw new SqlException(
                     SqlState.READ_ONLY_SQL_TRANSACTION, "cannot write in a read-only transaction");
         }
-        buffer.write(key, value, command, views.depth());
+        buffer.write(key, value, command, snapshots.depth());
         if (buffer.bytes() > BUFFER_BYTES && buffer.bytes() > nextCheck) {
             shrink();
         }
@@ -233,8 +232,8 @@ public final class Transaction {
     private void shrink() {
         // Rows that were sent ahead cannot be rolled back to a savepoint, even if sending fails
         // halfway.
-        int before = savepoints.makeVoid();
-        if (fresh.sendAhead(command, number.get())) {
+        int before = savepoints.invalidateAll();
+        if (privateRanges.sendAhead(command, number.get())) {
             buffer.forgetOrder();
         } else {
             savepoints.restore(before);
@@ -246,21 +245,21 @@ public final class Transaction {
     /// Declares that no other transaction reads or writes the keys `from <= key < to` before this
     /// one commits, as with a table that it has just created. Such keys need no locks and have no
     /// size limit; see [PrivateRanges].
-    public void beginFresh(byte[] from, byte[] to) {
-        fresh.add(from, to);
+    public void addPrivateRange(byte[] from, byte[] to) {
+        privateRanges.add(from, to);
     }
 
     /// Marks a whole range for deletion in the background, for TRUNCATE and DROP. The caller must
     /// hold the table's lock, so that no other transaction writes the range.
     public void deleteRange(byte[] from, byte[] to) {
-        put(DeadRanges.key(DeadRanges.LEFT, from), to);
+        put(DeadRanges.key(DeadRanges.DEAD, from), to);
     }
 
-    /// Locks a key until the transaction ends. Returns false only with [Wait#NEVER]. Under
+    /// Locks a key until the transaction ends. Returns false only with [LockWait#NEVER]. Under
     /// REPEATABLE READ and SERIALIZABLE, fails with 40001 if the key has changed since the
     /// snapshot.
-    public boolean lock(byte[] key, Strength strength, Wait wait) {
-        if (fresh.contains(key)) {
+    public boolean lock(byte[] key, RowLockMode strength, LockWait wait) {
+        if (privateRanges.contains(key)) {
             return true;
         }
         var request = new LockRequest(Key.wrap(key), strength.mode());
@@ -278,45 +277,51 @@ public final class Transaction {
     }
 
     /// Catalog keys are exempt, because DDL compares catalog objects itself.
-    private void checkUnchanged(byte[] key, Strength strength) {
+    private void checkUnchanged(byte[] key, RowLockMode strength) {
         if (isolation != Isolation.READ_COMMITTED
                 && key[0] != Keyspace.CATALOG
                 && !hasWritten(key)) {
-            ReadSet.checkUnchanged(replica.record(key), views.seen().view().record(key), strength);
+            ReadSet.checkUnchanged(
+                    store.record(key), snapshots.current().view().record(key), strength);
         }
     }
 
     /// Requests the lock of a key that this transaction has not written, without waiting for the
     /// reply. Returns false and requests nothing if that would save no round trip.
     ///
-    /// @param clash for a key that is being inserted: runs before [#settleLocks] returns if another
-    ///   transaction has stored the key
-    public boolean lockSoon(byte[] key, Strength strength, @Nullable Runnable clash) {
+    /// @param clash for a key that is being inserted: runs before [#awaitPipelinedLocks] returns if
+    ///   another transaction has stored the key
+    public boolean lockPipelined(byte[] key, RowLockMode strength, @Nullable Runnable clash) {
         return isolation == Isolation.READ_COMMITTED
                 && buffer.get(key) == null
-                && !fresh.contains(key)
-                && claims.add(Key.wrap(key), strength, clash);
+                && !privateRanges.contains(key)
+                && pendingLocks.add(Key.wrap(key), strength, clash);
     }
 
-    /// Waits for all locks that [#lockSoon] requested. Must be called at the end of each statement.
-    public void settleLocks() {
-        claims.settle();
+    /// Waits for all locks that [#lockPipelined] requested. Must be called at the end of each
+    /// statement.
+    public void awaitPipelinedLocks() {
+        pendingLocks.settle();
     }
 
     /// Waits until a lock could be granted, but does not keep it.
-    public void awaitLock(byte[] key, Strength strength) {
-        locks.passThrough(Key.wrap(key), () -> lock(key, strength, Wait.BLOCK));
+    public void awaitLock(byte[] key, RowLockMode strength) {
+        locks.passThrough(Key.wrap(key), () -> lock(key, strength, LockWait.BLOCK));
     }
 
     public WriterLocks writerLocks() {
         return new WriterLocks(
-                this, replica, locks, reliance, k -> fresh.contains(k) || buffer.get(k) != null);
+                this,
+                store,
+                locks,
+                readSet,
+                k -> privateRanges.contains(k) || buffer.get(k) != null);
     }
 
     /// Releases the lock of a key whose row is gone, so that others can insert the key. Does
     /// nothing if this transaction has written the key.
-    public void forgetLock(byte[] key) {
-        if (buffer.get(key) == null && !fresh.contains(key)) {
+    public void releaseLock(byte[] key) {
+        if (buffer.get(key) == null && !privateRanges.contains(key)) {
             locks.reduce(Map.of(Key.wrap(key), 0));
         }
     }
@@ -340,14 +345,14 @@ public final class Transaction {
         return locks.awaited();
     }
 
-    /// Locks a table in a mode of [TableLockMode]. Returns false only with [Wait#NEVER].
-    public boolean lockTable(int relation, byte[] descriptor, int mode, Wait wait) {
+    /// Locks a table in a mode of [TableLockMode]. Returns false only with [LockWait#NEVER].
+    public boolean lockTable(int relation, byte[] descriptor, int mode, LockWait wait) {
         return tables.lock(relation, descriptor, mode, wait);
     }
 
     /// Takes ROW EXCLUSIVE on a table. Returns false if DDL has changed the table since the
     /// snapshot.
-    public boolean relyOnTable(int relation, byte[] descriptor) {
+    public boolean lockTableForWriting(int relation, byte[] descriptor) {
         return tables.use(relation, descriptor, TableLockMode.ROW_EXCLUSIVE);
     }
 
@@ -364,23 +369,24 @@ public final class Transaction {
     public boolean hasJustWritten(byte[] key) {
         var own = buffer.get(key);
         return own != null
-                ? own.command() >= views.seen().command()
-                : fresh.hasJustSent(key, views.seen().command());
+                ? own.command() >= snapshots.current().command()
+                : privateRanges.hasJustSent(key, snapshots.current().command());
     }
 
     /// Whether a trigger or function wrote this key before its calling statement did. False for
     /// rows that were already sent ahead.
-    public boolean hasCodeWritten(byte[] key) {
+    public boolean wasWrittenByNestedCode(byte[] key) {
         var own = buffer.get(key);
-        return own != null && own.firstDepthSince(views.seen().command()) > views.depth();
+        return own != null
+                && own.firstDepthSince(snapshots.current().command()) > snapshots.depth();
     }
 
     public ReadSet readSet() {
-        return reliance;
+        return readSet;
     }
 
-    public StatementViews views() {
-        return views;
+    public TransactionSnapshots snapshots() {
+        return snapshots;
     }
 
     public DeferredChecks deferred() {
@@ -395,7 +401,7 @@ public final class Transaction {
     /// Savepoints nest.
     public int mark() {
         // Lock requests in flight belong to the work before the savepoint.
-        claims.settle();
+        pendingLocks.settle();
         return savepoints.mark();
     }
 
@@ -406,14 +412,14 @@ public final class Transaction {
 
     /// Releases the locks taken since a savepoint. Only [#rollbackTo] may follow.
     public void unlockSince(int mark) {
-        claims.giveUp();
+        pendingLocks.giveUp();
         savepoints.unlockSince(mark);
     }
 
     /// Like [#rollbackTo], but keeps the locks, for a statement that restarts.
     public void restartAt(int mark) {
         savepoints.check(mark);
-        claims.giveUp();
+        pendingLocks.giveUp();
         savepoints.rollbackTo(mark, isolation == Isolation.SERIALIZABLE);
     }
 
@@ -435,24 +441,24 @@ public final class Transaction {
             beginStatement(false);
             deferred.set(null, false);
         }
-        if (buffer.isEmpty() && !fresh.hasSent()) {
+        if (buffer.isEmpty() && !privateRanges.hasSent()) {
             return null;
         }
 
         if (buffer.bytes() > COMMAND_BYTES) {
-            fresh.sendAhead(PrivateRanges.ALL, number.get());
+            privateRanges.sendAhead(PrivateRanges.ALL, number.get());
         }
         var writes = buffer.writes();
-        var relied = reliance.keys();
-        fresh.finish(writes, relied, reliance.ranges());
+        var relied = readSet.keys();
+        privateRanges.finish(writes, relied, readSet.ranges());
         return new ReplicatedStore.Effects(
-                number.get(), reliance.rangesAt(), 0, writes, relied, reliance.ranges());
+                number.get(), readSet.rangesAt(), 0, writes, relied, readSet.ranges());
     }
 
     /// Releases the locks and closes the snapshots.
     void end() {
         locks.release();
-        fresh.close();
-        views.close();
+        privateRanges.close();
+        snapshots.close();
     }
 }

@@ -2,7 +2,7 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.ReplicatedStore.Answer;
+import dev.mainstay.sql.txn.ReplicatedStore.CommitResult;
 import dev.mainstay.sql.txn.ReplicatedStore.Effects;
 import dev.mainstay.statemachine.command.TxnId;
 import java.util.List;
@@ -15,21 +15,21 @@ final class TransactionCommit {
     /// The most terms in which one commit is tried.
     private static final int TERMS_MAX = 5;
 
-    private final ReplicatedStore replica;
-    private final LocalTransactionIds numbers;
+    private final ReplicatedStore store;
+    private final LocalTransactionIds ids;
     private final IdempotentAttempts attempts;
     private final Transaction transaction;
     private @Nullable IdempotentAttempt attempt;
 
     /// @param attempt null unless the client has given the transaction an idempotency key
     TransactionCommit(
-            ReplicatedStore replica,
-            LocalTransactionIds numbers,
+            ReplicatedStore store,
+            LocalTransactionIds ids,
             IdempotentAttempts attempts,
             Transaction transaction,
             @Nullable IdempotentAttempt attempt) {
-        this.replica = replica;
-        this.numbers = numbers;
+        this.store = store;
+        this.ids = ids;
         this.attempts = attempts;
         this.transaction = transaction;
         this.attempt = attempt;
@@ -38,7 +38,7 @@ final class TransactionCommit {
     /// Commits the transaction, and ends it even if the commit fails.
     ///
     /// @param log proposes the effects and waits for the verdict
-    void run(Function<Effects, Answer> log) {
+    void run(Function<Effects, CommitResult> log) {
         // A statement that was cancelled within a savepoint must not fail the commit.
         transaction.locks.beginStatement();
         try {
@@ -52,13 +52,13 @@ final class TransactionCommit {
             }
             if (effects == null || attempt != null) {
                 // The log does not know the transaction by this id.
-                numbers.end(transaction.number.known(), TransactionStatus.COMMITTED);
+                ids.end(transaction.number.known(), TransactionStatus.COMMITTED);
             }
         } catch (SqlException e) {
             throw failed(e);
         } finally {
             transaction.end();
-            numbers.end(transaction.number.known());
+            ids.end(transaction.number.known());
         }
     }
 
@@ -66,9 +66,9 @@ final class TransactionCommit {
         return attempt == null ? new TxnId(0, transaction.number.get()) : attempt.id();
     }
 
-    private void propose(Effects effects, Function<Effects, Answer> log) {
+    private void propose(Effects effects, Function<Effects, CommitResult> log) {
         if (transaction.recency().isLocal()) {
-            replica.replay().checkIsNewest();
+            store.replay().checkIsNewest();
         }
         for (int i = 1; ; i++) {
             var id = id();
@@ -96,7 +96,7 @@ final class TransactionCommit {
         if (attempt == null) {
             long refused = transaction.number.known();
             boolean hasNew = transaction.number.discard();
-            numbers.end(refused);
+            ids.end(refused);
             return hasNew;
         }
         attempt = attempts.next(attempt.key());
@@ -106,12 +106,12 @@ final class TransactionCommit {
     private SqlException conflict() {
         return transaction.isolation() == Isolation.SERIALIZABLE
                 ? ReadSet.readsChanged()
-                : ReadSet.broken("update");
+                : ReadSet.concurrentChange("update");
     }
 
     private SqlException failed(SqlException error) {
         boolean isUnknown = error.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN;
-        numbers.end(
+        ids.end(
                 transaction.number.known(),
                 isUnknown ? TransactionStatus.IN_PROGRESS : TransactionStatus.ABORTED);
         if (!isUnknown) {
@@ -128,8 +128,8 @@ final class TransactionCommit {
     /// Keeps the locks until the commit is annulled or known to be applied, since it may still take
     /// effect.
     private void keepLocksUntilDecided() {
-        var holder = transaction.locks.detach();
-        if (holder == null) {
+        var owner = transaction.locks.detach();
+        if (owner == null) {
             return;
         }
         var id = id();
@@ -138,9 +138,9 @@ final class TransactionCommit {
                 .name("sql-undecided")
                 .start(() -> {
                     try {
-                        Annulment.await(replica, id, holder);
+                        Annulment.await(store, id, owner);
                     } finally {
-                        holder.release();
+                        owner.release();
                         decided.complete(true);
                     }
                 });

@@ -4,7 +4,7 @@ import java.util.function.LongConsumer;
 
 /// The id of one transaction, assigned when it is first needed. Not thread-safe.
 final class TransactionId {
-    private final ReplicatedStore replica;
+    private final ReplicatedStore store;
 
     /// Is called with each new id before the id is used.
     private final LongConsumer begun;
@@ -14,14 +14,14 @@ final class TransactionId {
     /// Whether the client or the store may know the id.
     private boolean isPublished;
 
-    TransactionId(ReplicatedStore replica, LongConsumer begun) {
-        this.replica = replica;
+    TransactionId(ReplicatedStore store, LongConsumer begun) {
+        this.store = store;
         this.begun = begun;
     }
 
     long get() {
         if (number == 0) {
-            number = replica.newId();
+            number = store.newId();
             begun.accept(number);
         }
         return number;

@@ -16,22 +16,22 @@ public final class WriterLocks {
     private static final Set<String> DATA_ERROR_CLASSES = Set.of("22", "23", "44", "P0");
 
     private final Transaction transaction;
-    private final ReplicatedStore replica;
+    private final ReplicatedStore store;
     private final OwnedLocks locks;
-    private final ReadSet reliance;
+    private final ReadSet readSet;
 
     /// Whether the transaction has written a key, or the key lies in one of its [PrivateRanges].
     private final Predicate<byte[]> isOwn;
 
     WriterLocks(
             Transaction transaction,
-            ReplicatedStore replica,
+            ReplicatedStore store,
             OwnedLocks locks,
-            ReadSet reliance,
+            ReadSet readSet,
             Predicate<byte[]> isOwn) {
-        this.reliance = reliance;
+        this.readSet = readSet;
         this.transaction = transaction;
-        this.replica = replica;
+        this.store = store;
         this.locks = locks;
         this.isOwn = isOwn;
     }
@@ -40,13 +40,13 @@ public final class WriterLocks {
     /// transaction has stored the key meanwhile.
     public boolean lockIfAbsent(byte[] key) {
         if (isOwn.test(key)) {
-            return transaction.lock(key, Strength.UPDATE, Wait.BLOCK);
+            return transaction.lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
         }
         transaction.checkCancelled();
         var stored = Key.wrap(key);
         int before = locks.modes(stored);
-        locks.take(new LockRequest(stored, Strength.UPDATE.mode()), Wait.BLOCK);
-        if (replica.record(key) != null) {
+        locks.take(new LockRequest(stored, RowLockMode.UPDATE.mode()), LockWait.BLOCK);
+        if (store.record(key) != null) {
             locks.reduce(Map.of(stored, before));
             return false;
         }
@@ -63,11 +63,11 @@ public final class WriterLocks {
 
     /// Waits for a transaction that writes the row which has a wanted unique key. Unlike
     /// [Transaction#awaitLock], this does not fail if the row is gone by then.
-    public void awaitOwnerOfKey(byte[] row, Strength strength) {
+    public void awaitOwnerOfKey(byte[] row, RowLockMode strength) {
         if (!isOwn.test(row)) {
             transaction.checkCancelled();
             var request = new LockRequest(Key.wrap(row), strength.mode());
-            locks.passThrough(request.key(), () -> locks.take(request, Wait.BLOCK));
+            locks.passThrough(request.key(), () -> locks.take(request, LockWait.BLOCK));
         }
     }
 
@@ -76,7 +76,7 @@ public final class WriterLocks {
     /// the wait for a key or its duplicate key error.
     public SqlException inOrder(SqlException error) {
         if (DATA_ERROR_CLASSES.contains(error.state().code().substring(0, 2))) {
-            transaction.settleLocks();
+            transaction.awaitPipelinedLocks();
         }
         return error;
     }
@@ -93,7 +93,7 @@ public final class WriterLocks {
     public void checkNotSeenFree(byte[] key, byte[] row) {
         if (transaction.isolation() == Isolation.SERIALIZABLE
                 && isAfterSnapshot(key)
-                && (reliance.covers(key) || reliance.covers(row))) {
+                && (readSet.covers(key) || readSet.covers(row))) {
             throw ReadSet.readsChanged();
         }
     }
@@ -101,11 +101,11 @@ public final class WriterLocks {
     /// Releases REWRITE and REMOVAL of a row, unless this transaction has written the row.
     ///
     /// @param kept the lock that remains in their place
-    public void unlockForWriting(byte[] key, @Nullable Strength kept) {
+    public void unlockForWriting(byte[] key, @Nullable RowLockMode kept) {
         var stored = Key.wrap(key);
         if (!isOwn.test(key) && (locks.modes(stored) & LockRequest.WRITE_MODES) != 0) {
             if (kept != null) {
-                locks.ask(new LockRequest(stored, kept.mode()), Wait.BLOCK);
+                locks.ask(new LockRequest(stored, kept.mode()), LockWait.BLOCK);
             }
             locks.reduce(Map.of(stored, locks.modes(stored) & ~LockRequest.WRITE_MODES));
         }

@@ -3,13 +3,13 @@
 ///
 /// - Entry points: [Database] begins and commits transactions; [ReplicatedStore] is what the server
 ///   or a test provides underneath; [Feature] gates new formats.
-/// - Reading: [StatementViews], [StatementSnapshot], [MergedCursor], [KeyCursor], [Row],
-///   [Isolation], [Recency], [ReadProof], [LeaderSnapshots], [ExportedViews], [SharedView],
-///   [ReplayControl], [SnapshotTooOld].
+/// - Reading: [TransactionSnapshots], [StatementSnapshot], [MergedCursor], [KeyCursor],
+///   [StoredRow], [Isolation], [Recency], [ReadProof], [LeaderSnapshots], [ExportedSnapshots],
+///   [SharedView], [ReplayControl], [SnapshotTooOld].
 /// - Writing: [WriteBuffer], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
 ///   [PrivateRanges], [DeadRanges].
 /// - Locks of a transaction or session: [OwnedLocks], [PendingLocks], [WriterLocks], [TablesInUse],
-///   [SessionLocks], [Strength], [Wait].
+///   [SessionLocks], [RowLockMode], [LockWait].
 /// - Locks of the node: [LocalLockOwners], [LeaderLocks], [Annulment], [DescriptorRenewals]. The
 ///   lock table itself is in `txn.lock`.
 /// - Committing: [TransactionCommit], [CommitCommands], [InternalCommits], [IdempotentAttempts],

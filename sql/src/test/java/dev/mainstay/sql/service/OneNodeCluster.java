@@ -46,7 +46,7 @@ public record OneNodeCluster(
         var nodes = new ArrayList<Node>();
         nodes.add(new Node(self(), role, 1, lsn, null, 0, "test", addresses, true, null, null));
         var intake =
-                new Intake(
+                new ReplicationProgress(
                         lsn + 1, null, 7, false, 3, new Applied(1, 2, lsn, 0, 0), new Rate(5, 6));
         for (var name : followers) {
             var sender = new Sender(100 + nodes.size(), position().micros());
@@ -95,7 +95,7 @@ public record OneNodeCluster(
 
     @Override
     public byte[] askSessions(String member, byte[] question) {
-        return sessions.get().tell(question);
+        return sessions.get().serveRequest(question);
     }
 
     @Override
@@ -124,8 +124,8 @@ public record OneNodeCluster(
     }
 
     @Override
-    public List<Replica> verify(Duration patience) {
-        return List.of(new Replica(self(), 1, "0", true));
+    public List<MemberDigest> verify(Duration patience) {
+        return List.of(new MemberDigest(self(), 1, "0", true));
     }
 
     @Override

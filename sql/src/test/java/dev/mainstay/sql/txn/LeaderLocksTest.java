@@ -47,7 +47,7 @@ class LeaderLocksTest {
     /// One that has written a row, as the engine does it.
     private static Transaction writer(Database database) {
         var transaction = begin(database);
-        assertThat(transaction.relyOnTable(7, DESCRIPTOR)).isTrue();
+        assertThat(transaction.lockTableForWriting(7, DESCRIPTOR)).isTrue();
         transaction.put(ROW, new byte[] {1});
         return transaction;
     }
@@ -67,13 +67,13 @@ class LeaderLocksTest {
 
     private static boolean isFree(Database database, byte[] row) {
         var transaction = begin(database);
-        boolean isFree = transaction.lock(row, Strength.UPDATE, Wait.NEVER);
+        boolean isFree = transaction.lock(row, RowLockMode.UPDATE, LockWait.NEVER);
         database.rollback(transaction);
         return isFree;
     }
 
     private static boolean lock(SessionLocks session) {
-        return session.take(NAME, false, false, Wait.NEVER, 0, () -> {});
+        return session.take(NAME, false, false, LockWait.NEVER, 0, () -> {});
     }
 
     private void changeLeader() {
@@ -84,21 +84,21 @@ class LeaderLocksTest {
     @Test
     void writersOfAllNodes_waitForEachOther() {
         var there = begin(follower);
-        there.lock(ROW, Strength.UPDATE, Wait.BLOCK);
+        there.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         there.put(ROW, new byte[] {1});
         var here = begin(leader);
 
-        assertThat(here.lock(ROW, Strength.UPDATE, Wait.NEVER)).isFalse();
-        assertThat(here.lockTable(7, DESCRIPTOR, SHARE, Wait.NEVER)).isTrue();
-        assertThat(begin(follower).lockTable(7, DESCRIPTOR, 3, Wait.NEVER)).isFalse();
+        assertThat(here.lock(ROW, RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
+        assertThat(here.lockTable(7, DESCRIPTOR, SHARE, LockWait.NEVER)).isTrue();
+        assertThat(begin(follower).lockTable(7, DESCRIPTOR, 3, LockWait.NEVER)).isFalse();
         follower.commit(there);
-        assertThat(here.lock(ROW, Strength.UPDATE, Wait.NEVER)).isTrue();
+        assertThat(here.lock(ROW, RowLockMode.UPDATE, LockWait.NEVER)).isTrue();
         assertThat(here.getNewest(ROW)).isNotNull();
     }
 
     @Test
     void aFormerLeader_grantsNothingToAWaiter() throws Exception {
-        var request = new LockRequest(Key.copyOf(ROW), Strength.UPDATE.mode());
+        var request = new LockRequest(Key.copyOf(ROW), RowLockMode.UPDATE.mode());
         var holder = leader.locks().openForeign(0, 1);
         var waiter = leader.locks().openForeign(0, 2);
         assertThat(holder.take(request, true, 0)).isTrue();
@@ -120,12 +120,12 @@ class LeaderLocksTest {
         var writer = writer(leader);
         changeLeader();
         writer.beginStatement(true);
-        writer.lock(OTHER_ROW, Strength.UPDATE, Wait.BLOCK);
+        writer.lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         writer.put(OTHER_ROW, new byte[] {1});
 
-        assertThat(begin(follower).lock(OTHER_ROW, Strength.UPDATE, Wait.NEVER)).isFalse();
+        assertThat(begin(follower).lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
         leader.commit(writer);
-        assertThat(begin(follower).lock(OTHER_ROW, Strength.UPDATE, Wait.NEVER)).isTrue();
+        assertThat(begin(follower).lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.NEVER)).isTrue();
     }
 
     @Test
@@ -134,13 +134,13 @@ class LeaderLocksTest {
         assertThat(lock(session)).isTrue();
         var locker = leader.begin(Isolation.READ_COMMITTED, false, 0, session);
         locker.beginStatement(true);
-        locker.lockTable(7, DESCRIPTOR, SHARE, Wait.BLOCK);
-        locker.lock(ROW, Strength.UPDATE, Wait.BLOCK);
+        locker.lockTable(7, DESCRIPTOR, SHARE, LockWait.BLOCK);
+        locker.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         locker.put(OTHER_ROW, new byte[] {1});
         changeLeader();
 
         assertThat(isFree(follower, ROW)).isFalse();
-        assertThat(begin(follower).lockTable(7, DESCRIPTOR, 3, Wait.NEVER)).isFalse();
+        assertThat(begin(follower).lockTable(7, DESCRIPTOR, 3, LockWait.NEVER)).isFalse();
         assertThat(lock(follower.newSession(2))).isFalse();
         leader.commit(locker);
         assertThat(isFree(follower, ROW)).isTrue();
@@ -149,7 +149,7 @@ class LeaderLocksTest {
     @Test
     void afterAFailover_locksAreReclaimed_ifNobodyElseHasHadThem() {
         var locker = writer(leader);
-        locker.lock(ROW, Strength.UPDATE, Wait.BLOCK);
+        locker.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         failOver();
         assertThat(isFree(follower, OTHER_ROW)).isTrue();
         leader.commit(locker);
@@ -159,9 +159,9 @@ class LeaderLocksTest {
     @Test
     void aCommitFails_ifSomebodyElseHasHadOneOfItsLocks_thoughNothingChanged() {
         var locker = writer(leader);
-        locker.lock(OTHER_ROW, Strength.UPDATE, Wait.BLOCK);
+        locker.lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         var idle = begin(leader);
-        idle.lock(ROW, Strength.SHARE, Wait.BLOCK);
+        idle.lock(ROW, RowLockMode.SHARE, LockWait.BLOCK);
         failOver();
         assertThat(isFree(follower, OTHER_ROW)).isTrue();
         assertThat(isFree(follower, ROW)).isTrue();
@@ -181,10 +181,10 @@ class LeaderLocksTest {
     @Test
     void aReader_goesOnWithoutItsLock_butCannotWrite() {
         var readers = List.of(begin(leader), begin(leader));
-        readers.forEach(reader -> reader.lockTable(7, DESCRIPTOR, 1, Wait.BLOCK));
+        readers.forEach(reader -> reader.lockTable(7, DESCRIPTOR, 1, LockWait.BLOCK));
         failOver();
-        assertThat(begin(follower).lockTable(7, DESCRIPTOR, 8, Wait.NEVER)).isTrue();
-        assertThat(readers.getFirst().lockTable(8, DESCRIPTOR, 1, Wait.BLOCK)).isTrue();
+        assertThat(begin(follower).lockTable(7, DESCRIPTOR, 8, LockWait.NEVER)).isTrue();
+        assertThat(readers.getFirst().lockTable(8, DESCRIPTOR, 1, LockWait.BLOCK)).isTrue();
         leader.commit(readers.getFirst());
         readers.getLast().put(ROW, new byte[] {1});
         assertFails(leader, readers.getLast());
@@ -194,7 +194,7 @@ class LeaderLocksTest {
     void aWriterThatLostItsLocks_cannotCommit_whereAnotherKeepsWritersOut() {
         var writer = writer(leader);
         failOver();
-        assertThat(begin(follower).lockTable(7, DESCRIPTOR, SHARE, Wait.NEVER)).isTrue();
+        assertThat(begin(follower).lockTable(7, DESCRIPTOR, SHARE, LockWait.NEVER)).isTrue();
         assertFails(leader, writer);
     }
 
@@ -203,7 +203,7 @@ class LeaderLocksTest {
         first.setFormat(2);
         long before = ReadSet.revision(first.record(DESCRIPTOR));
         var locker = writer(leader);
-        locker.lockTable(7, DESCRIPTOR, SHARE, Wait.BLOCK);
+        locker.lockTable(7, DESCRIPTOR, SHARE, LockWait.BLOCK);
         assertThat(ReadSet.revision(first.record(DESCRIPTOR))).isGreaterThan(before);
         leader.commit(locker);
     }
@@ -251,9 +251,10 @@ class LeaderLocksTest {
     @Test
     void beforeAnotherNodeLeads_whoHasLocksMayEnd_andOthersWait() throws Exception {
         var holder = begin(leader);
-        holder.lock(ROW, Strength.UPDATE, Wait.BLOCK);
+        holder.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            var quiet = threads.submit(() -> leader.locks().holdBack(Duration.ofMinutes(1)));
+            var quiet =
+                    threads.submit(() -> leader.locks().prepareSwitchover(Duration.ofMinutes(1)));
             var probe = new LockRequest(Key.copyOf((byte) 't', (byte) 9), 1);
             for (boolean isOpen = true; isOpen; ) {
                 var owner = leader.locks().openForeign(0, 1);
@@ -261,8 +262,8 @@ class LeaderLocksTest {
                 owner.release();
             }
             var late = begin(leader);
-            var waiting = threads.submit(() -> late.lock(ROW, Strength.UPDATE, Wait.BLOCK));
-            assertThat(holder.lock(OTHER_ROW, Strength.UPDATE, Wait.BLOCK)).isTrue();
+            var waiting = threads.submit(() -> late.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK));
+            assertThat(holder.lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.BLOCK)).isTrue();
             leader.rollback(holder);
             var end = quiet.get();
             assertThat(waiting.isDone()).isFalse();
@@ -271,7 +272,7 @@ class LeaderLocksTest {
             end.run();
 
             assertThat(waiting.get()).isTrue();
-            assertThat(begin(follower).lock(ROW, Strength.UPDATE, Wait.NEVER)).isFalse();
+            assertThat(begin(follower).lock(ROW, RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
         }
     }
 

@@ -114,7 +114,7 @@ public final class MemoryReplica implements ReplicatedStore {
 
     /// Without any node that leads its own will do.
     @Override
-    public LockOwner placeElsewhere(int session) {
+    public LockOwner openRemoteOwner(int session) {
         if (way != null) {
             return way.apply(session);
         }
@@ -125,7 +125,7 @@ public final class MemoryReplica implements ReplicatedStore {
     }
 
     @Override
-    public List<Integer> blockersElsewhere(int session) {
+    public List<Integer> remoteBlockers(int session) {
         return nodes.stream()
                 .filter(node -> node.term != 0)
                 .flatMap(node -> node.locks().blockers(session).stream())
@@ -161,7 +161,7 @@ public final class MemoryReplica implements ReplicatedStore {
     }
 
     @Override
-    public byte[] countElsewhere(byte[] question) {
+    public byte[] sendSequenceRequest(byte[] question) {
         return nodes.stream()
                 .filter(node -> node.term != 0)
                 .findFirst()
@@ -177,7 +177,7 @@ public final class MemoryReplica implements ReplicatedStore {
 
     /// One node is never enough.
     @Override
-    public boolean awaitCopies(SyncStandbyRule copies, BooleanSupplier goesOn) {
+    public boolean awaitStandbys(SyncStandbyRule copies, BooleanSupplier goesOn) {
         while (copies.count() > 0) {
             if (!goesOn.getAsBoolean()) {
                 return false;
@@ -313,7 +313,7 @@ public final class MemoryReplica implements ReplicatedStore {
         }
         synchronized (held) {
             for (var one : held) {
-                var status = commitNow(one.effects) == Answer.COMMITTED;
+                var status = commitNow(one.effects) == CommitResult.COMMITTED;
                 one.over.accept(status ? TransactionStatus.COMMITTED : TransactionStatus.ABORTED);
             }
             held.clear();
@@ -324,7 +324,7 @@ public final class MemoryReplica implements ReplicatedStore {
     private record Held(Effects effects, Consumer<TransactionStatus> over) {}
 
     @Override
-    public @Nullable Answer commitEarly(
+    public @Nullable CommitResult commitAsync(
             Effects effects, SessionAsyncCommits.Author author, Consumer<TransactionStatus> over) {
         synchronized (held) {
             if (majority.getCount() > 0) {
@@ -349,7 +349,7 @@ public final class MemoryReplica implements ReplicatedStore {
     }
 
     @Override
-    public Answer commitForClient(Effects effects) {
+    public CommitResult commitForClient(Effects effects) {
         if (losesNextAnswer.getAndSet(false)) {
             commitNow(effects);
             throw new SqlException(SqlState.TRANSACTION_RESOLUTION_UNKNOWN, "no answer");
@@ -372,17 +372,17 @@ public final class MemoryReplica implements ReplicatedStore {
         }
     }
 
-    private Answer commitNow(Effects effects) {
+    private CommitResult commitNow(Effects effects) {
         learn();
         var verdict = (Verdict) new Verdict.Done(1, true);
         for (var command : CommitCommands.of(effects, store.position().revision(), this::newId)) {
             verdict = apply(command);
         }
         return switch (verdict) {
-            case Verdict.Committed _, Verdict.Done _ -> Answer.COMMITTED;
+            case Verdict.Committed _, Verdict.Done _ -> CommitResult.COMMITTED;
             case Verdict.Failed(var failure, _) when failure == Verdict.Failure.WRONG_TERM ->
-                    Answer.WRONG_TERM;
-            case Verdict.Conflict _, Verdict.Failed _, Verdict.Voided _ -> Answer.CONFLICT;
+                    CommitResult.WRONG_TERM;
+            case Verdict.Conflict _, Verdict.Failed _, Verdict.Voided _ -> CommitResult.CONFLICT;
             default -> throw new AssertionError(verdict);
         };
     }

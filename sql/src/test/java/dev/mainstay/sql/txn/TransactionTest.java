@@ -100,7 +100,7 @@ class TransactionTest {
         var fixed = begin(Isolation.REPEATABLE_READ);
         committed("a", "2");
 
-        assertThatThrownBy(() -> fixed.lock(bytes("a"), Strength.UPDATE, Wait.BLOCK))
+        assertThatThrownBy(() -> fixed.lock(bytes("a"), RowLockMode.UPDATE, LockWait.BLOCK))
                 .isInstanceOfSatisfying(
                         SqlException.class,
                         e -> assertThat(e.state()).isEqualTo(SqlState.T_R_SERIALIZATION_FAILURE));
@@ -129,13 +129,13 @@ class TransactionTest {
     @Test
     void lock_waitsForTheHolder_thenSeesWhatItWrote() throws Exception {
         var first = begin(Isolation.READ_COMMITTED);
-        first.lock(bytes("a"), Strength.UPDATE, Wait.BLOCK);
+        first.lock(bytes("a"), RowLockMode.UPDATE, LockWait.BLOCK);
         var second = begin(Isolation.READ_COMMITTED);
-        assertThat(second.lock(bytes("a"), Strength.UPDATE, Wait.NEVER)).isFalse();
+        assertThat(second.lock(bytes("a"), RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var waiting =
                     threads.submit(() -> {
-                        second.lock(bytes("a"), Strength.UPDATE, Wait.BLOCK);
+                        second.lock(bytes("a"), RowLockMode.UPDATE, LockWait.BLOCK);
                         return second.getNewest(bytes("a")) != null;
                     });
             first.put(bytes("a"), bytes("1"));
@@ -149,8 +149,8 @@ class TransactionTest {
     void circle_ofWaitingTransactions_endsOne() throws Exception {
         var one = begin(Isolation.READ_COMMITTED);
         var other = begin(Isolation.READ_COMMITTED);
-        one.lock(bytes("a"), Strength.UPDATE, Wait.BLOCK);
-        other.lock(bytes("b"), Strength.UPDATE, Wait.BLOCK);
+        one.lock(bytes("a"), RowLockMode.UPDATE, LockWait.BLOCK);
+        other.lock(bytes("b"), RowLockMode.UPDATE, LockWait.BLOCK);
         var begun = new CountDownLatch(2);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var first = threads.submit(() -> lockThenEnd(one, "b", begun));
@@ -166,7 +166,7 @@ class TransactionTest {
         begun.countDown();
         begun.await();
         try {
-            transaction.lock(bytes(key), Strength.UPDATE, Wait.BLOCK);
+            transaction.lock(bytes(key), RowLockMode.UPDATE, LockWait.BLOCK);
             return "locked";
         } catch (SqlException e) {
             return e.state().code();
@@ -187,11 +187,11 @@ class TransactionTest {
     void take_neverGivesANumberTwice() {
         var counter = bytes("oids");
 
-        assertThat(database.take(counter, 1)).isEqualTo(1);
-        assertThat(database.take(counter, 5)).isEqualTo(2);
+        assertThat(database.allocate(counter, 1)).isEqualTo(1);
+        assertThat(database.allocate(counter, 5)).isEqualTo(2);
         var other = new MemoryReplica(replica).newDatabase();
-        assertThat(other.take(counter, 1)).isEqualTo(7);
-        assertThat(database.take(counter, 1)).isEqualTo(8);
+        assertThat(other.allocate(counter, 1)).isEqualTo(7);
+        assertThat(database.allocate(counter, 1)).isEqualTo(8);
     }
 
     @Test
@@ -206,7 +206,7 @@ class TransactionTest {
         database.commit(transaction);
 
         int pieces = 0;
-        while (database.tidy()) {
+        while (database.deleteGarbage()) {
             pieces++;
             assertThat(rows(begin(Isolation.READ_COMMITTED), false)).contains("b3");
         }
@@ -218,7 +218,7 @@ class TransactionTest {
     @Test
     void load_thatWasTakenForLeftOver_ends_andLeavesNothing() {
         var load = begin(Isolation.READ_COMMITTED);
-        load.beginFresh(bytes("a"), bytes("b"));
+        load.addPrivateRange(bytes("a"), bytes("b"));
         var megabyte = new byte[1 << 20];
         for (int i = 10; i < 25; i++) {
             load.put(bytes("a" + i), megabyte);
@@ -228,7 +228,7 @@ class TransactionTest {
         var successor = new MemoryReplica(replica);
         successor.setStandby(false);
         var next = successor.newDatabase();
-        while (next.tidy()) {
+        while (next.deleteGarbage()) {
             assertThat(rows(begin(Isolation.READ_COMMITTED), false)).hasSizeLessThan(15);
         }
 

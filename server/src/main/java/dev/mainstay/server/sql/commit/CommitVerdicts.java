@@ -5,7 +5,7 @@ import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.ReplicatedStore.Answer;
+import dev.mainstay.sql.txn.ReplicatedStore.CommitResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 
@@ -14,7 +14,7 @@ final class CommitVerdicts {
 
     private CommitVerdicts() {}
 
-    static Answer answer(TxnId id, Outcome outcome) {
+    static CommitResult answer(TxnId id, Outcome outcome) {
         return switch (outcome) {
             case Outcome.Applied(_, _, var result) -> answer(id, result.verdict());
             case Outcome.NotApplied(ProposalFailure.Refused refused) ->
@@ -35,10 +35,10 @@ final class CommitVerdicts {
         }
     }
 
-    private static Answer answer(TxnId id, Verdict verdict) {
+    private static CommitResult answer(TxnId id, Verdict verdict) {
         return switch (verdict) {
-            case Verdict.Committed _, Verdict.Done _ -> Answer.COMMITTED;
-            case Verdict.Conflict _ -> Answer.CONFLICT;
+            case Verdict.Committed _, Verdict.Done _ -> CommitResult.COMMITTED;
+            case Verdict.Conflict _ -> CommitResult.CONFLICT;
             case Verdict.Failed(Verdict.Failure failure, _)
                     when failure == Verdict.Failure.REQUEST_TOO_LARGE ->
                     throw new SqlException(
@@ -60,10 +60,10 @@ final class CommitVerdicts {
             case Verdict.Expired _ -> throw unknown(id);
             case Verdict.Failed(Verdict.Failure failure, _)
                     when failure == Verdict.Failure.PARTS_MISSING ->
-                    Answer.CONFLICT;
+                    CommitResult.CONFLICT;
             case Verdict.Failed(Verdict.Failure failure, _)
                     when failure == Verdict.Failure.WRONG_TERM ->
-                    Answer.WRONG_TERM;
+                    CommitResult.WRONG_TERM;
             case Verdict.Failed _, Verdict.Postponed _, Verdict.Started _ ->
                     throw new AssertionError("no verdict on a commit: " + verdict);
         };

@@ -119,7 +119,7 @@ public final class GatewayStore implements ReplicatedStore {
     }
 
     @Override
-    public @Nullable ReadView exportedElsewhere(String name) {
+    public @Nullable ReadView openRemoteSnapshot(String name) {
         var self = gateway.status().self();
         for (var member : gateway.membership().members()) {
             var view = member.id().equals(self) ? null : link.exported(member, name, IMPORT_MILLIS);
@@ -308,27 +308,27 @@ public final class GatewayStore implements ReplicatedStore {
     }
 
     @Override
-    public LockOwner placeElsewhere(int session) {
+    public LockOwner openRemoteOwner(int session) {
         return link.newLockOwner(awaitLeader(), session, this::awaitRevision);
     }
 
     @Override
-    public List<Integer> blockersElsewhere(int session) {
+    public List<Integer> remoteBlockers(int session) {
         return recovery.blockers(session);
     }
 
     @Override
-    public byte[] countElsewhere(byte[] question) {
+    public byte[] sendSequenceRequest(byte[] question) {
         return link.callSequence(awaitLeader(), question);
     }
 
     @Override
-    public boolean awaitCopies(SyncStandbyRule copies, BooleanSupplier goesOn) {
+    public boolean awaitStandbys(SyncStandbyRule copies, BooleanSupplier goesOn) {
         return this.standbyWait.await(copies, goesOn);
     }
 
     @Override
-    public void waitedForCopies(long nanos) {
+    public void recordStandbyWait(long nanos) {
         times.extraSync.add(nanos);
     }
 
@@ -394,7 +394,7 @@ public final class GatewayStore implements ReplicatedStore {
     }
 
     @Override
-    public Answer commitForClient(Effects effects) {
+    public CommitResult commitForClient(Effects effects) {
         checkNotCutOff();
         awaitFormat();
         var id = effects.id();
@@ -423,7 +423,7 @@ public final class GatewayStore implements ReplicatedStore {
     }
 
     @Override
-    public @Nullable Answer commitEarly(
+    public @Nullable CommitResult commitAsync(
             Effects effects, Author author, Consumer<TransactionStatus> over) {
         checkNotCutOff();
         awaitFormat();

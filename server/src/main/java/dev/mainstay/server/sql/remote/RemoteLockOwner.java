@@ -96,13 +96,13 @@ final class RemoteLockOwner implements LockOwner {
     }
 
     @Override
-    public boolean takeSoon(LockRequest request, long timeoutNanos) {
+    public boolean takePipelined(LockRequest request, long timeoutNanos) {
         inFlight.add(begin(request, true, timeoutNanos));
         return true;
     }
 
     @Override
-    public void awaitTaken(boolean isWanted) {
+    public void awaitPipelined(boolean isWanted) {
         if (!isWanted) {
             giveUp();
             return;

@@ -9,11 +9,11 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.SessionLocks;
-import dev.mainstay.sql.txn.Strength;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -91,7 +91,7 @@ class RemoteSessionsTest {
     /// Begins a transaction that has locked its table, as every writer does before its first row.
     private static Transaction writer(Database database) {
         var transaction = begin(database);
-        assertThat(transaction.relyOnTable(7, new byte[] {'c', 'r', 7})).isTrue();
+        assertThat(transaction.lockTableForWriting(7, new byte[] {'c', 'r', 7})).isTrue();
         return transaction;
     }
 
@@ -107,13 +107,15 @@ class RemoteSessionsTest {
     void rowsAreInserted_whileTheirLocksAreOnTheirWay() {
         var inserting = writer(follower);
         for (int i = 0; i < 100; i++) {
-            assertThat(inserting.lockSoon(key(i), Strength.UPDATE, RemoteSessionsTest::clash))
+            assertThat(
+                            inserting.lockPipelined(
+                                    key(i), RowLockMode.UPDATE, RemoteSessionsTest::clash))
                     .isTrue();
             inserting.put(key(i), new byte[] {1});
         }
-        inserting.settleLocks();
+        inserting.awaitPipelinedLocks();
 
-        assertThat(begin(leader).lock(key(99), Strength.UPDATE, Wait.NEVER)).isFalse();
+        assertThat(begin(leader).lock(key(99), RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
         follower.commit(inserting);
         assertThat(begin(leader).getCommitted(key(99))).isNotNull();
     }
@@ -121,17 +123,17 @@ class RemoteSessionsTest {
     @Test
     void whoInsertsARowThatAnotherIsInserting_waits_andHearsOfIt() throws Exception {
         var faster = begin(leader);
-        faster.lock(key(1), Strength.UPDATE, Wait.BLOCK);
+        faster.lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
         faster.put(key(1), new byte[] {1});
         var slower = writer(follower);
         for (int i = 0; i < 3; i++) {
-            assertThat(slower.lockSoon(key(i), Strength.UPDATE, RemoteSessionsTest::clash))
+            assertThat(slower.lockPipelined(key(i), RowLockMode.UPDATE, RemoteSessionsTest::clash))
                     .isTrue();
         }
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            var waiting = threads.submit(slower::settleLocks);
+            var waiting = threads.submit(slower::awaitPipelinedLocks);
             // Others of that node go on meanwhile.
-            assertThat(begin(follower).lock(key(9), Strength.UPDATE, Wait.BLOCK)).isTrue();
+            assertThat(begin(follower).lock(key(9), RowLockMode.UPDATE, LockWait.BLOCK)).isTrue();
             assertThat(waiting.isDone()).isFalse();
             leader.commit(faster);
 
@@ -173,14 +175,14 @@ class RemoteSessionsTest {
     @Test
     void whoGivesUp_doesNotWaitForLocksThatItAskedFor() {
         var holder = begin(leader);
-        holder.lock(key(1), Strength.UPDATE, Wait.BLOCK);
+        holder.lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
         var other = writer(follower);
-        other.lockSoon(key(1), Strength.UPDATE, RemoteSessionsTest::clash);
-        other.lockSoon(key(2), Strength.UPDATE, RemoteSessionsTest::clash);
+        other.lockPipelined(key(1), RowLockMode.UPDATE, RemoteSessionsTest::clash);
+        other.lockPipelined(key(2), RowLockMode.UPDATE, RemoteSessionsTest::clash);
 
         follower.rollback(other);
 
-        assertThat(holder.lock(key(2), Strength.UPDATE, Wait.BLOCK)).isTrue();
+        assertThat(holder.lock(key(2), RowLockMode.UPDATE, LockWait.BLOCK)).isTrue();
     }
 
     @Test
@@ -190,13 +192,13 @@ class RemoteSessionsTest {
         var here = leader.newSession(2);
         for (int i = 0; i < 200; i++) {
             var writer = begin(follower);
-            writer.lock(key(1), Strength.UPDATE, Wait.BLOCK);
+            writer.lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
             follower.commit(writer);
             var next = begin(leader);
-            assertThat(next.lock(key(1), Strength.UPDATE, Wait.NEVER)).isTrue();
+            assertThat(next.lock(key(1), RowLockMode.UPDATE, LockWait.NEVER)).isTrue();
             leader.rollback(next);
             for (var session : List.of(there, here)) {
-                assertThat(session.take(name, false, false, Wait.NEVER, 0, () -> {})).isTrue();
+                assertThat(session.take(name, false, false, LockWait.NEVER, 0, () -> {})).isTrue();
                 session.keep(Map.of(name, new SessionLocks.Kept(false, false)));
             }
         }
@@ -207,12 +209,13 @@ class RemoteSessionsTest {
     void aSilentNode_losesItsLocks_andCannotCommit() throws Exception {
         var frozen = follower.begin(Isolation.READ_COMMITTED, false, 0, follower.newSession(1));
         frozen.beginStatement(true);
-        frozen.lock(key(1), Strength.UPDATE, Wait.BLOCK);
+        frozen.lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
         frozen.put(key(2), new byte[] {1});
         var other = leader.begin(Isolation.READ_COMMITTED, false, 0, leader.newSession(2));
         other.beginStatement(true);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            var waiting = threads.submit(() -> other.lock(key(1), Strength.UPDATE, Wait.BLOCK));
+            var waiting =
+                    threads.submit(() -> other.lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK));
             while (other.awaitedLock() == null && !waiting.isDone()) {
                 Thread.onSpinWait();
             }
@@ -232,12 +235,12 @@ class RemoteSessionsTest {
         first.setFormat(format);
         second.setFormat(format);
         var there = writer(follower);
-        there.lock(key(1), Strength.UPDATE, Wait.BLOCK);
+        there.lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
         int mark = there.mark();
-        there.lock(key(2), Strength.UPDATE, Wait.BLOCK);
+        there.lock(key(2), RowLockMode.UPDATE, LockWait.BLOCK);
         there.rollbackTo(mark);
         var here = begin(leader);
-        assertThat(here.lock(key(2), Strength.UPDATE, Wait.BLOCK)).isTrue();
-        assertThat(here.lock(key(1), Strength.UPDATE, Wait.NEVER)).isFalse();
+        assertThat(here.lock(key(2), RowLockMode.UPDATE, LockWait.BLOCK)).isTrue();
+        assertThat(here.lock(key(1), RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
     }
 }

@@ -112,7 +112,7 @@ public final class SlotFunctions {
 
     /// Returns how many bytes can be written before the slot is invalidated, or null if there is no
     /// limit.
-    private static @Nullable Long safeBytes(Env env, ReplicationSlots.Shown slot) {
+    private static @Nullable Long safeBytes(Env env, ReplicationSlots.SlotStatus slot) {
         long megabytes = number(env, "max_slot_wal_keep_size");
         var lsn = slot.lsn();
         return megabytes < 0 || lsn == null
@@ -124,7 +124,7 @@ public final class SlotFunctions {
     }
 
     /// A row of `pg_get_replication_slots()`.
-    public static @Nullable Object[] fields(Env env, ReplicationSlots.Shown slot) {
+    public static @Nullable Object[] fields(Env env, ReplicationSlots.SlotStatus slot) {
         return new @Nullable Object[] {
             slot.name(),
             null,

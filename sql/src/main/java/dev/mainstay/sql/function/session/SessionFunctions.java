@@ -140,7 +140,7 @@ public final class SessionFunctions {
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "permission denied for function pg_stat_statements_reset");
         }
-        backends(call).forgetStatements();
+        backends(call).resetStatementStatistics();
         return "";
     }
 

@@ -46,13 +46,13 @@ final class DeadlockDetector {
         open.add(new Step(start, null));
         while (!open.isEmpty()) {
             var step = open.remove();
-            for (var holder : step.waiter.holdersInTheWay()) {
+            for (var holder : step.waiter.blockingHolders()) {
                 if (isBack(waitOf.apply(holder), step.soft)) {
                     return new Cycle(step.soft);
                 }
             }
             if (followsSoft && !step.waiter.request.isRow()) {
-                for (var earlier : step.waiter.waitersInTheWay()) {
+                for (var earlier : step.waiter.blockingWaiters()) {
                     var soft = new SoftEdge(step.waiter, earlier);
                     if (isBack(earlier, soft)) {
                         return new Cycle(soft);

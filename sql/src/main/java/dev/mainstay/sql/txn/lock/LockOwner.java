@@ -29,14 +29,14 @@ public interface LockOwner {
 
     /// Requests a lock without waiting for the reply. Returns false and requests nothing if that
     /// would save no round trip.
-    default boolean takeSoon(LockRequest request, long timeoutNanos) {
+    default boolean takePipelined(LockRequest request, long timeoutNanos) {
         return false;
     }
 
-    /// Waits for all locks that [#takeSoon] requested.
+    /// Waits for all locks that [#takePipelined] requested.
     ///
     /// @param isWanted if false, abandons the requests that still wait, and never fails
-    default void awaitTaken(boolean isWanted) {}
+    default void awaitPipelined(boolean isWanted) {}
 
     /// Takes the locks that the owner held under an earlier leader. Returns false if another owner
     /// may have had one of them in the meantime.

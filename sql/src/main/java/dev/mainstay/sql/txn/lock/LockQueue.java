@@ -38,7 +38,7 @@ final class LockQueue {
         }
 
         /// Returns the other owners that hold a conflicting mode.
-        List<Owner> holdersInTheWay() {
+        List<Owner> blockingHolders() {
             var found = new ArrayList<Owner>();
             queue.holders.forEach((other, modes) -> {
                 if ((modes & request.conflicts()) != 0 && !other.equals(owner)) {
@@ -49,7 +49,7 @@ final class LockQueue {
         }
 
         /// Returns the conflicting requests ahead of this one in the queue.
-        List<Waiter> waitersInTheWay() {
+        List<Waiter> blockingWaiters() {
             return queue.waiters.subList(0, queue.waiters.indexOf(this)).stream()
                     .filter(other -> (request.conflicts() & other.request.bit()) != 0)
                     .toList();

@@ -328,7 +328,7 @@ public final class LockTable {
     }
 
     /// Lists the table and advisory locks of the chosen sessions, and all locks that they wait for.
-    public List<LockStatus> show(IntPredicate sessions) {
+    public List<LockStatus> list(IntPredicate sessions) {
         return read(() -> {
             var shown = new ArrayList<LockStatus>();
             for (var queue : queues.values()) {
@@ -350,8 +350,8 @@ public final class LockTable {
             var found = new LinkedHashSet<Integer>();
             var waiter = waitingSessions.get(session);
             if (waiter != null) {
-                waiter.holdersInTheWay().forEach(owner -> found.add(owner.session));
-                waiter.waitersInTheWay().forEach(other -> found.add(other.owner.session));
+                waiter.blockingHolders().forEach(owner -> found.add(owner.session));
+                waiter.blockingWaiters().forEach(other -> found.add(other.owner.session));
             }
             found.remove(0);
             return List.copyOf(found);

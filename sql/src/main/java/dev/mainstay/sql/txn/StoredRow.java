@@ -8,18 +8,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param offset where the value begins in its array
 /// @param revision the revision that wrote it; 0 for the transaction's own write
-public record Row(byte[] value, int offset, long revision) {
+public record StoredRow(byte[] value, int offset, long revision) {
 
     /// Whether both have the same value, regardless of their revisions.
-    public boolean isSame(@Nullable Row other) {
+    public boolean isSame(@Nullable StoredRow other) {
         return other != null
                 && Arrays.equals(
                         value, offset, value.length, other.value, other.offset, other.value.length);
     }
 
-    static @Nullable Row of(byte @Nullable [] record) {
+    static @Nullable StoredRow of(byte @Nullable [] record) {
         return record == null
                 ? null
-                : new Row(record, VersionRecords.SQL_HEADER, VersionRecords.modRevision(record));
+                : new StoredRow(
+                        record, VersionRecords.SQL_HEADER, VersionRecords.modRevision(record));
     }
 }

@@ -2,7 +2,7 @@ package dev.mainstay.sql.txn;
 
 /// PostgreSQL's four row lock modes, and three more that make a uniqueness check wait for the open
 /// writers of the row that has the key.
-public enum Strength {
+public enum RowLockMode {
     /// Waits for REWRITE and REMOVAL, but not for a transaction that has only locked the row.
     EXISTENCE(0),
     KEY_SHARE(1),
@@ -16,7 +16,7 @@ public enum Strength {
 
     private final int mode;
 
-    Strength(int mode) {
+    RowLockMode(int mode) {
         this.mode = mode;
     }
 

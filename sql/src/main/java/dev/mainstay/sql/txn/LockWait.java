@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn;
 
 /// Whether a lock request waits.
-public enum Wait {
+public enum LockWait {
     /// Waits until `lock_timeout`. The request that completes a deadlock fails with 40P01.
     BLOCK,
     /// Returns false at once if the lock is not free.

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The snapshots of one transaction: that of the current statement, and those of suspended portals
 /// and of statements that are calling a function. Not thread-safe.
-public final class StatementViews {
+public final class TransactionSnapshots {
 
     /// The saved state of a statement that is calling a function or trigger.
     public record Outer(StatementSnapshot seen, boolean isKept) {}
 
     private final List<StatementSnapshot> kept = new ArrayList<>();
-    private @Nullable StatementSnapshot seen;
+    private @Nullable StatementSnapshot current;
 
     /// Whether the current view must outlive the current statement.
     private boolean isKept;
@@ -33,7 +33,7 @@ public final class StatementViews {
 
     /// Whether the snapshot that REPEATABLE READ and SERIALIZABLE keep has been taken.
     boolean hasBegun() {
-        return (seen != null && !isProvisional) || isExpired;
+        return (current != null && !isProvisional) || isExpired;
     }
 
     /// Lets the next statement replace the current view, at any isolation level.
@@ -52,7 +52,7 @@ public final class StatementViews {
     /// @param next the view for the rest of the transaction; null if its isolation level allows no
     ///   other
     void expire(@Nullable ReadView next) {
-        int command = seen == null ? 0 : seen.command();
+        int command = current == null ? 0 : current.command();
         close();
         isKept = false;
         isExpired = next == null;
@@ -62,38 +62,38 @@ public final class StatementViews {
     }
 
     /// Returns the LSN up to which the current statement sees commits.
-    public long seenLsn() {
-        return seen().view().position().lsn();
+    public long lsn() {
+        return current().view().position().lsn();
     }
 
-    StatementSnapshot seen() {
+    StatementSnapshot current() {
         if (isExpired) {
             throw SnapshotTooOld.error();
         }
-        if (seen == null) {
+        if (current == null) {
             throw new IllegalStateException("no statement has begun");
         }
-        return seen;
+        return current;
     }
 
     /// Advances to another command, with the same view.
-    void show(int command) {
-        seen = new StatementSnapshot(seen().view(), command);
+    void setCommand(int command) {
+        current = new StatementSnapshot(current().view(), command);
     }
 
     void begin(ReadView view, int command) {
-        closePresent();
+        closeCurrent();
         if (kept.isEmpty() && entered == 0) {
             sinceNanos = System.nanoTime();
         }
-        seen = new StatementSnapshot(view, command);
+        current = new StatementSnapshot(view, command);
         isKept = false;
         isProvisional = false;
     }
 
-    private void closePresent() {
-        if (seen != null && !isKept) {
-            seen.view().close();
+    private void closeCurrent() {
+        if (current != null && !isKept) {
+            current.view().close();
         }
     }
 
@@ -102,11 +102,11 @@ public final class StatementViews {
     @SuppressWarnings("ReferenceEquality") // a view is what it is
     SharedView share() {
         keep();
-        var raw = seen().view();
+        var raw = current().view();
         var shared = new SharedView(raw);
         kept.replaceAll(one ->
                 one.view() == raw ? new StatementSnapshot(shared.owner(), one.command()) : one);
-        seen = new StatementSnapshot(shared.owner(), seen().command());
+        current = new StatementSnapshot(shared.owner(), current().command());
         return shared;
     }
 
@@ -114,17 +114,17 @@ public final class StatementViews {
     /// continues later with [#resume].
     public StatementSnapshot keep() {
         if (!isKept) {
-            kept.add(seen());
+            kept.add(current());
             isKept = true;
         }
-        return seen();
+        return current();
     }
 
     public void resume(StatementSnapshot snapshot) {
-        if (seen != null && !isKept) {
-            kept.add(seen);
+        if (current != null && !isKept) {
+            kept.add(current);
         }
-        seen = snapshot;
+        current = snapshot;
         isKept = true;
     }
 
@@ -141,7 +141,7 @@ public final class StatementViews {
     /// Interrupts the current statement for a function or trigger. Other statements may begin and
     /// end until [#leave] returns to the interrupted one.
     public Outer enter() {
-        var outer = new Outer(seen(), isKept);
+        var outer = new Outer(current(), isKept);
         entered++;
         isKept = true;
         return outer;
@@ -150,18 +150,18 @@ public final class StatementViews {
     @SuppressWarnings("ReferenceEquality") // a view is what it is
     public void leave(Outer outer) {
         entered--;
-        if (seen != null && seen.view() != outer.seen.view()) {
-            closePresent();
+        if (current != null && current.view() != outer.seen.view()) {
+            closeCurrent();
         }
-        seen = outer.seen;
+        current = outer.seen;
         isKept = outer.isKept;
     }
 
     void close() {
-        closePresent();
+        closeCurrent();
         kept.forEach(one -> one.view().close());
         kept.clear();
         sinceNanos = 0;
-        seen = null;
+        current = null;
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The snapshots that open transactions of this node have exported with `pg_export_snapshot()`.
 /// Thread-safe.
-final class ExportedViews {
+final class ExportedSnapshots {
 
     private static final Pattern NAME = Pattern.compile("[0-9A-F]{8,16}-[0-9A-F]{8}-1");
 
@@ -25,7 +25,7 @@ final class ExportedViews {
 
     /// Registers a snapshot and returns its name, in PostgreSQL's format.
     synchronized String add(SharedView view) {
-        exported.values().removeIf(ExportedViews::isOver);
+        exported.values().removeIf(ExportedSnapshots::isOver);
         count++;
         var name = "%08X-%08X-1".formatted(view.owner().position().revision(), count);
         exported.put(name, view);
