@@ -283,7 +283,7 @@ class SqlReplicationTest {
         clientOf(old).put(Client.newKey(), "value");
         members.isolate(old);
         var committing =
-                Thread.startVirtualThread(() -> commitEarly(store, session, first, acknowledged));
+                Thread.startVirtualThread(() -> commitAsync(store, session, first, acknowledged));
         members.awaitLeaderOtherThan(old);
         for (int number = 0; number < 3; number++) {
             assertThat(others.getFirst().store().record(row(first + number))).isNull();
@@ -317,7 +317,7 @@ class SqlReplicationTest {
     }
 
     /// @param acknowledged receives the ids of the commits that returned before a majority had them
-    private static void commitEarly(
+    private static void commitAsync(
             GatewayStore store, SessionAsyncCommits session, int first, List<Long> acknowledged) {
         var database = new Database(store);
         long term = store.term();

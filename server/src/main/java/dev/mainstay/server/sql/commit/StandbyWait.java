@@ -78,7 +78,7 @@ final class StandbyWait {
                 status.applied().value());
     }
 
-    /// See [dev.mainstay.sql.txn.ReplicatedStore#awaitCopies].
+    /// See [dev.mainstay.sql.txn.ReplicatedStore#awaitStandbys].
     boolean await(SyncStandbyRule rule, BooleanSupplier keepsWaiting) {
         long index = gateway.store().position().index();
         while (true) {

@@ -29,7 +29,7 @@ final class RemoteLockOwner implements LockOwner {
     private final int session;
     private final boolean isLeaderNew;
 
-    /// Lock requests that were sent and are not yet awaited, see [#takeSoon].
+    /// Lock requests that were sent and are not yet awaited, see [#takePipelined].
     private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
 
     private record Sent(LockRequest request, CompletableFuture<LinkStream.Response> answer) {}
