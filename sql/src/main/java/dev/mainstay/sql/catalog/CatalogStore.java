@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// The committed catalog of one node: the newest snapshot, shared by all its sessions, and made
-/// anew only when a transaction sees another epoch. Any thread.
+/// Caches a node's committed catalog. All sessions share the newest snapshot, which is reloaded
+/// only when a transaction sees another epoch. Thread-safe.
 public final class CatalogStore {
 
     /// A decoded object; empty for the tombstone of a built-in object.

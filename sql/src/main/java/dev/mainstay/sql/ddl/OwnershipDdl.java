@@ -83,7 +83,7 @@ final class OwnershipDdl {
         var what =
                 switch (grants.kind()) {
                     case RELATION -> "relations";
-                    case FOREIGN_SERVER -> "sequences";
+                    case SEQUENCE -> "sequences";
                     case FUNCTION -> "functions";
                     case TYPE -> "types";
                     default -> "schemas";
