@@ -27,7 +27,7 @@ import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 /// the file.
 ///
 /// Only keys in the forms older than PKCS #8 need Bouncy Castle. Its jars are signed, so the class
-/// cache cannot hold them, and loading their first class would slow down every start with TLS.
+/// cache cannot hold their classes, and loading the first one takes tenths of a second.
 final class PemFiles {
 
     private static final Pattern KEY =
