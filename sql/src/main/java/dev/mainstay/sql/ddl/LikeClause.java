@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// `LIKE other [INCLUDING …]` in CREATE TABLE.
@@ -183,7 +184,8 @@ final class LikeClause {
     private void index(RelationDraft table, Index index) {
         var parts = new ArrayList<Part>();
         for (var part : index.parts()) {
-            int column = part.column() == 0 ? 0 : columns.get(part.column());
+            int column =
+                    part.column() == 0 ? 0 : Objects.requireNonNull(columns.get(part.column()));
             parts.add(
                     new Part(
                             column,

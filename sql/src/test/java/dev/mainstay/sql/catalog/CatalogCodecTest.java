@@ -75,7 +75,7 @@ class CatalogCodecTest {
     @Test
     void bytes_areTheseForEver() throws IOException {
         var catalog = SampleCatalog.VIEW;
-        var objects =
+        List<CatalogObject> objects =
                 List.of(
                         new CatalogView.Namespace(16384, "app", 10),
                         new Comment(1259, 16384, 2, "é"),

@@ -67,7 +67,9 @@ final class ConditionalEvaluators {
             Object best = null;
             for (var argument : arguments) {
                 var value = argument.value(left, right);
-                if (value != null && (best == null || sign * order.compare(value, best) > 0)) {
+                if (value != null
+                        && (best == null
+                                || sign * Integer.signum(order.compare(value, best)) > 0)) {
                     best = value;
                 }
             }

@@ -76,14 +76,14 @@ public final class WidthBucket {
                 count,
                 operand.isNaN() || lower.isNaN() || upper.isNaN(),
                 lower.isInfinite() || upper.isInfinite());
-        int order = lower.compareTo(upper);
+        int order = Integer.signum(lower.compareTo(upper));
         if (order == 0) {
             throw invalid("lower bound cannot equal upper bound");
         }
-        if (operand.compareTo(lower) * order > 0) {
+        if (Integer.signum(operand.compareTo(lower)) * order > 0) {
             return 0;
         }
-        if (operand.compareTo(upper) * order <= 0) {
+        if (Integer.signum(operand.compareTo(upper)) * order <= 0) {
             return above(count);
         }
         var from = lower.toBigDecimal();

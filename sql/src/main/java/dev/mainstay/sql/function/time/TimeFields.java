@@ -52,9 +52,10 @@ final class TimeFields {
     }
 
     private static @Nullable Double partOfTimeTz(String name, TimeTz time) {
-        return TimeUnits.of(name, TimeUnits.TIMETZ) == Unit.EPOCH
-                ? time.micros() / (double) Timestamps.SECOND + time.secondsWest()
-                : toFloat(ofTimeTz(name, time));
+        if (TimeUnits.of(name, TimeUnits.TIMETZ) == Unit.EPOCH) {
+            return time.micros() / (double) Timestamps.SECOND + time.secondsWest();
+        }
+        return toFloat(ofTimeTz(name, time));
     }
 
     private static @Nullable Double toFloat(@Nullable Numeric value) {
