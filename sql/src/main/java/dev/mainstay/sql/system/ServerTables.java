@@ -2,7 +2,6 @@ package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.seed.Seed;
-import dev.mainstay.sql.service.ServerRows;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Numeric;
@@ -16,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The relations about the session and the node: settings, time zones, and those that [ServerRows]
+/// The relations about the session and the node: settings, time zones, and those that `ServerRows`
 /// supplies.
 final class ServerTables {
 
