@@ -209,8 +209,8 @@ final class FunctionLookup {
             return procedure.names();
         }
         var inputs = new ArrayList<String>();
-        for (int i = 0; i < modes.length(); i++) {
-            if ("ibv".indexOf(modes.charAt(i)) >= 0) {
+        for (int i = 0; i < modes.size(); i++) {
+            if (modes.get(i).isInput()) {
                 inputs.add(procedure.names().get(i));
             }
         }

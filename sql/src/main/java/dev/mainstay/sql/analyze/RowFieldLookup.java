@@ -142,8 +142,8 @@ final class RowFieldLookup {
 
     private static @Nullable List<Field> outputs(Procedure procedure) {
         var fields = new ArrayList<Field>();
-        for (int i = 0; i < procedure.modes().length(); i++) {
-            if ("obt".indexOf(procedure.modes().charAt(i)) >= 0) {
+        for (int i = 0; i < procedure.modes().size(); i++) {
+            if (procedure.modes().get(i).isOutput()) {
                 var name = i < procedure.names().size() ? procedure.names().get(i) : "";
                 fields.add(
                         new Field(

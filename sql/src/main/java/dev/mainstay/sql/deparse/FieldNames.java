@@ -28,8 +28,8 @@ final class FieldNames {
     private static String ofFunction(SqlWriter out, Expr.FunctionCall call, int number) {
         var procedure = ProcedureCatalog.get(out.catalog(), call.function());
         int field = 0;
-        for (int i = 0; i < procedure.modes().length(); i++) {
-            boolean isField = "obt".indexOf(procedure.modes().charAt(i)) >= 0;
+        for (int i = 0; i < procedure.modes().size(); i++) {
+            boolean isField = procedure.modes().get(i).isOutput();
             if (isField && ++field == number && i < procedure.names().size()) {
                 return procedure.names().get(i);
             }

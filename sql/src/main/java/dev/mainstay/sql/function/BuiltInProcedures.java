@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.seed.Seed;
@@ -55,7 +56,7 @@ public final class BuiltInProcedures {
                         0,
                         List.of(from),
                         List.of(),
-                        "",
+                        List.of(),
                         List.of(),
                         List.of(),
                         to,
@@ -97,7 +98,12 @@ public final class BuiltInProcedures {
                 row.oid("provariadic"),
                 row.oids("proargtypes"),
                 row.oids("proallargtypes"),
-                modes == null ? "" : modes.replaceAll("[{},]", ""),
+                modes == null
+                        ? List.of()
+                        : modes.chars()
+                                .filter(Character::isLetter)
+                                .mapToObj(letter -> ParameterMode.of((char) letter))
+                                .toList(),
                 names(row.optional("proargnames")),
                 defaults(row.optional("proargdefaults"), row.oid("pronargdefaults")),
                 row.oid("prorettype"),

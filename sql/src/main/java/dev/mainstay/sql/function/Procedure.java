@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function;
 
+import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
 import java.util.List;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param variadic the element type of a VARIADIC parameter, 2276 for "any", or 0
 /// @param allTypes the types of all parameters, including OUT; empty if all are IN
-/// @param modes one letter (i o b v t) for each of `allTypes`; empty if all are IN
+/// @param modes one for each parameter of `allTypes`; empty if all are IN
 /// @param names empty if the parameters have no names
 /// @param defaults the SQL of the last IN parameters' defaults, in order
 /// @param source the key in [Builtins]
@@ -24,7 +25,7 @@ public record Procedure(
         int variadic,
         List<Integer> argumentTypes,
         List<Integer> allTypes,
-        String modes,
+        List<ParameterMode> modes,
         List<String> names,
         List<String> defaults,
         int returnType,

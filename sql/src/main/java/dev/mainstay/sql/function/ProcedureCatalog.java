@@ -74,8 +74,7 @@ public final class ProcedureCatalog {
         var parameters = routine.parameters();
         boolean isPlain =
                 parameters.stream().allMatch(parameter -> parameter.mode() == ParameterMode.IN);
-        var modes = new StringBuilder();
-        parameters.forEach(parameter -> modes.append(parameter.mode().letter()));
+        var modes = parameters.stream().map(Routine.Parameter::mode).toList();
         boolean hasNames = parameters.stream().anyMatch(parameter -> !parameter.name().isEmpty());
         var defaults = new CheckedList<String>();
         for (var parameter : parameters) {
@@ -95,7 +94,7 @@ public final class ProcedureCatalog {
                 variadic,
                 routine.inputTypes(),
                 isPlain ? List.of() : parameters.stream().map(Parameter::type).toList(),
-                isPlain ? "" : modes.toString(),
+                isPlain ? List.of() : modes,
                 hasNames ? parameters.stream().map(Parameter::name).toList() : List.of(),
                 List.copyOf(defaults),
                 routine.returnType(),

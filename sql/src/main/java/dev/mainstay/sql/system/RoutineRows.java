@@ -64,7 +64,8 @@ final class RoutineRows {
         if (procedure.modes().isEmpty()) {
             cells.nulls(1);
         } else {
-            var modes = procedure.modes().chars().mapToObj(c -> String.valueOf((char) c)).toList();
+            var modes =
+                    procedure.modes().stream().map(mode -> String.valueOf(mode.letter())).toList();
             cells.value(SystemRowBuilder.array(Oids.INTERNAL_CHAR, modes, mode -> mode));
         }
         cells.textArray(procedure.names())

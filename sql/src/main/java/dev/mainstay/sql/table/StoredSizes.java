@@ -6,6 +6,7 @@ import dev.mainstay.sql.service.TableActivity.Event;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.service.TableSizes;
 import dev.mainstay.sql.txn.Database;
+import dev.mainstay.statemachine.mvcc.Keyspace;
 
 /// Estimates table sizes: bytes from the node's store, and row counts from the last ANALYZE.
 public final class StoredSizes implements TableSizes {
@@ -56,7 +57,7 @@ public final class StoredSizes implements TableSizes {
 
     @Override
     public long catalogBytes() {
-        return (long) Math.max(1, pages(new byte[] {'c'})) * PAGE_BYTES;
+        return (long) Math.max(1, pages(new byte[] {Keyspace.CATALOG})) * PAGE_BYTES;
     }
 
     private int pages(byte[] prefix) {

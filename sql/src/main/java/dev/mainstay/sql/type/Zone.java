@@ -2,8 +2,8 @@ package dev.mainstay.sql.type;
 
 import org.jspecify.annotations.Nullable;
 
-/// A time zone, which maps each instant to an offset and an abbreviation. `sql.type.time.Zones`
-/// finds zones by name.
+/// A time zone, which maps each instant to an offset and an abbreviation. `calendar.Zones` finds
+/// zones by name.
 public final class Zone {
 
     /// A stretch of time with one offset, from `from` inclusive to `to` exclusive, in seconds since

@@ -42,7 +42,7 @@ final class ProcedureFunctions {
 
     private static ParameterMode mode(Procedure procedure, int parameter) {
         if (!procedure.modes().isEmpty()) {
-            return ParameterMode.of(procedure.modes().charAt(parameter));
+            return procedure.modes().get(parameter);
         }
         boolean isLast = parameter == procedure.argumentTypes().size() - 1;
         return isLast && procedure.variadic() != 0 ? ParameterMode.VARIADIC : ParameterMode.IN;
@@ -126,12 +126,12 @@ final class ProcedureFunctions {
         if (procedure == null || procedure.kind() == RoutineKind.PROCEDURE) {
             return null;
         }
-        if (procedure.modes().indexOf('t') < 0) {
+        if (!procedure.modes().contains(ParameterMode.TABLE)) {
             return (procedure.returnsSet() ? "SETOF " : "") + type(call, procedure.returnType());
         }
         var columns = new StringJoiner(", ", "TABLE(", ")");
-        for (int i = 0; i < procedure.modes().length(); i++) {
-            if (procedure.modes().charAt(i) == 't') {
+        for (int i = 0; i < procedure.modes().size(); i++) {
+            if (procedure.modes().get(i) == ParameterMode.TABLE) {
                 columns.add(
                         IdentifierQuoting.quote(procedure.names().get(i))
                                 + " "

@@ -7,6 +7,7 @@ import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.Procedure;
+import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.service.TableActivity.Event;
@@ -176,8 +177,8 @@ final class StatisticsFunctions {
     private static PgRecord row(Procedure function, Map<String, @Nullable Object> values) {
         var types = new CheckedList<Integer>();
         var fields = new CheckedList<@Nullable Object>();
-        for (int i = 0; i < function.modes().length(); i++) {
-            if (function.modes().charAt(i) == 'o') {
+        for (int i = 0; i < function.modes().size(); i++) {
+            if (function.modes().get(i) == ParameterMode.OUT) {
                 types.add(function.allTypes().get(i));
                 fields.add(values.get(function.names().get(i)));
             }
