@@ -14,6 +14,10 @@ public interface Backend {
 
     String database();
 
+    /// Returns `current_query()`: the whole text that the client sent, also inside a function or a
+    /// trigger. Null if the session is idle.
+    @Nullable String queryText();
+
     /// Returns the client's address, or with `isServer` the address that it connected to; null for
     /// an in-process session.
     @Nullable Address address(boolean isServer);

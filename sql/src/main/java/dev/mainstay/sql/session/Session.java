@@ -172,6 +172,8 @@ public final class Session implements AutoCloseable {
     public void bind(String portal, String statement, BoundArguments arguments, short[] formats) {
         activity.run(null);
         var named = context.statements.get(statement);
+        // The check of an argument's domain may call current_query().
+        context.queryText = named.compiled.isEmpty() ? null : named.compiled.source().text();
         context.interrupts.runTimed(
                 () -> portals.bind(portal, named, statement, arguments, formats));
     }

@@ -32,6 +32,7 @@ final class SessionActivity {
         long now = SessionClock.micros();
         context.env.beginMessage(now);
         if (text != null) {
+            context.queryText = text;
             query = text.length() > SHOWN ? text.substring(0, SHOWN) : text;
         }
         queryMicros = now;
@@ -45,6 +46,7 @@ final class SessionActivity {
     }
 
     void idle() {
+        context.queryText = null;
         if (isRunning) {
             long now = SessionClock.micros();
             activeMicros.addAndGet(now - stateMicros);

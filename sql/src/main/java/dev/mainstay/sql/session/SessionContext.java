@@ -57,6 +57,9 @@ final class SessionContext {
     /// Whether the current statement shares an implicit transaction with other statements.
     boolean isInImplicitBlock;
 
+    /// See [SessionState#queryText]. An idle session drops the text, which may be large.
+    @Nullable String queryText;
+
     private long statement;
 
     /// Whether a function, procedure or DO block is running within a statement.

@@ -68,6 +68,11 @@ final class SessionState implements Backend, SessionSettings.Session {
     }
 
     @Override
+    public @Nullable String queryText() {
+        return context.queryText;
+    }
+
+    @Override
     public @Nullable Address address(boolean isServer) {
         var login = context.login;
         var host = isServer ? login.serverAddress() : login.address();

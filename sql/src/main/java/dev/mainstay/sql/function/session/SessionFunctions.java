@@ -30,6 +30,7 @@ public final class SessionFunctions {
                 .zero("current_user", call -> backend(call).currentUser())
                 .zero("session_user", call -> backend(call).sessionUser())
                 .zero("current_database", call -> backend(call).database())
+                .zero("current_query", call -> backend(call).queryText())
                 .zero("pg_backend_pid", call -> backend(call).processId())
                 .zero("pg_trigger_depth", call -> call.env().triggers().depth())
                 .zero("pg_is_in_recovery", call -> backend(call).isInRecovery())
