@@ -223,7 +223,7 @@ public final class SqlEngine implements Engine {
 
     private static List<ResultColumn> columns(
             List<Plan.OutputColumn> columns, CatalogView catalog) {
-        var told = new ArrayList<ResultColumn>(columns.size());
+        var described = new ArrayList<ResultColumn>(columns.size());
         for (var column : columns) {
             var type = type(column.type(), catalog);
             int typmod = column.typmod();
@@ -231,11 +231,11 @@ public final class SqlEngine implements Engine {
                 typmod = type.baseTypmod();
                 type = type(type.base(), catalog);
             }
-            told.add(
+            described.add(
                     new ResultColumn(
                             column.name(), type, typmod, column.table(), column.attribute()));
         }
-        return List.copyOf(told);
+        return List.copyOf(described);
     }
 
     private static PgType type(int oid, CatalogView catalog) {
@@ -326,7 +326,7 @@ public final class SqlEngine implements Engine {
     }
 
     private static Expr argument(
-            Analyzer analyzer, Expression written, int place, int type, StatementContext work) {
+            Analyzer analyzer, Expression written, int index, int type, StatementContext work) {
         try {
             return analyzer.analyzeExpression(written, null, DdlExpressionKind.EXECUTE, type, -1);
         } catch (SqlException e) {
@@ -339,7 +339,7 @@ public final class SqlEngine implements Engine {
                             SqlState.DATATYPE_MISMATCH,
                             "parameter $%d of type %s cannot be coerced to the expected type %s"
                                     .formatted(
-                                            place + 1,
+                                            index + 1,
                                             TypeNames.format(type(given.type(), catalog)),
                                             TypeNames.format(type(type, catalog))))
                     .withHint("You will need to rewrite or cast the expression.")
@@ -386,8 +386,8 @@ public final class SqlEngine implements Engine {
 
     @Override
     public long executeDdl(StatementSource source, StatementContext work) {
-        if (source.statement() instanceof SessionStmt upkeep) {
-            runMaintenance(upkeep, work);
+        if (source.statement() instanceof SessionStmt maintenance) {
+            runMaintenance(maintenance, work);
             return -1;
         }
         return DdlExecutor.run(source.statement(), ddl(work));

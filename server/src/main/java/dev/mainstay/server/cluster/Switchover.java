@@ -14,7 +14,7 @@ public final class Switchover {
 
     private static final long POLL_MILLIS = 5;
 
-    private final Supplier<MemberStatus> standing;
+    private final Supplier<MemberStatus> status;
     private final Transfer transfer;
 
     /// Asks the current leader to transfer the leadership; to any member if `target` is null.
@@ -24,8 +24,8 @@ public final class Switchover {
                 throws LogOperationException, InterruptedException;
     }
 
-    public Switchover(Supplier<MemberStatus> standing, Transfer transfer) {
-        this.standing = standing;
+    public Switchover(Supplier<MemberStatus> status, Transfer transfer) {
+        this.status = status;
         this.transfer = transfer;
     }
 
@@ -38,7 +38,7 @@ public final class Switchover {
         MemberId old = null;
         MemberId asked = null;
         for (long left = timeout.toNanos(); left > 0; left = end - System.nanoTime()) {
-            var now = standing.get();
+            var now = status.get();
             var leader = now.leader();
             if (leader != null) {
                 old = old == null ? leader : old;

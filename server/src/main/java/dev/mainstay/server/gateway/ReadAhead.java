@@ -11,7 +11,8 @@ import java.util.concurrent.RejectedExecutionException;
 /// storage thread instead of the apply thread, which all commands share.
 public final class ReadAhead {
 
-    /// A prefetch that takes longer read from the disk, and the other members will have to as well.
+    /// A prefetch that takes longer than this has waited for the disk. The other members would wait
+    /// too, so the leader has them prefetch as well.
     private static final Duration COLD = Duration.ofMillis(5);
 
     /// The other members get this many times as long as the local prefetch took.

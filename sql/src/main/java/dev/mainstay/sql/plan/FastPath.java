@@ -202,15 +202,15 @@ final class FastPath {
     /// Builds the recheck. Key columns that the scan does not produce are appended to its row.
     private Recheck recheck() {
         var condition = query.where == null ? null : row(query.where);
-        int[] places = new int[columns.size()];
-        int[] attributes = new int[places.length];
-        for (int i = 0; i < places.length; i++) {
-            places[i] = i;
+        int[] positions = new int[columns.size()];
+        int[] attributes = new int[positions.length];
+        for (int i = 0; i < positions.length; i++) {
+            positions[i] = i;
             attributes[i] = columns.get(i);
         }
         return new Recheck(
-                places.length,
-                List.of(new Recheck.Table(places, attributes, false)),
+                positions.length,
+                List.of(new Recheck.Table(positions, attributes, false)),
                 Recheck.Join.inner(List.of(), condition));
     }
 
@@ -237,12 +237,12 @@ final class FastPath {
                     ? expression
                     : ExprTree.map(expression, this::row);
         }
-        int place = columns.indexOf(column.attribute());
-        if (place < 0) {
-            place = columns.size();
+        int position = columns.indexOf(column.attribute());
+        if (position < 0) {
+            position = columns.size();
             columns.add(column.attribute());
         }
-        return new Expr.Slot(0, place, column.type(), column.typmod());
+        return new Expr.Slot(0, position, column.type(), column.typmod());
     }
 
     private Expr written(Expr expression) {

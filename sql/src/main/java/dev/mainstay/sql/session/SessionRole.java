@@ -6,9 +6,9 @@ import dev.mainstay.sql.txn.Database;
 /// Decides whether a session acts as on a primary or as on a standby, from the role of its node,
 /// `ha.route` and `ha.on_demote`. Thread-safe.
 ///
-/// The two questions have different answers on a node that has lost the leadership. Pools keep
-/// their connections and expect to go on writing, so [#isStandby] stays false. Monitors keep theirs
-/// too and expect to learn the node's role, so [#isInRecovery] becomes true.
+/// On a node that has lost the leadership, [#isStandby] and [#isInRecovery] differ by default.
+/// Pools keep their connections and expect to go on writing, so the session is no standby. Monitors
+/// keep their connections too and expect to learn the node's role, so the session is in recovery.
 final class SessionRole {
 
     private final Database database;

@@ -30,7 +30,7 @@ final class ModifiedRows implements Rows {
     private final Evaluator[] returning;
     private final RowLock lock;
     private final RowLockMode strength;
-    private final @Nullable PrefetchedRows ahead;
+    private final @Nullable PrefetchedRows prefetched;
     private final @Nullable ConflictAction conflict;
     private final @Nullable TableTriggers triggers;
 
@@ -62,7 +62,7 @@ final class ModifiedRows implements Rows {
                                 && triggers.hasBeforeUpdateOfRow()
                                 && writer.layout().hasKeyAmong(plan.updated()));
         strength = isRewrite ? RowLockMode.REWRITE : RowLockMode.REMOVAL;
-        ahead =
+        prefetched =
                 isInsert
                         ? null
                         : new PrefetchedRows(input, plan.keyColumn(), strength, transaction);
@@ -88,7 +88,8 @@ final class ModifiedRows implements Rows {
             triggers.begin(plan);
         }
         while (!isDone) {
-            @Nullable Object @Nullable [] row = ahead == null ? copy(input.next()) : ahead.next();
+            @Nullable Object @Nullable [] row =
+                    prefetched == null ? copy(input.next()) : prefetched.next();
             if (row == null) {
                 isDone = true;
                 if (triggers != null) {

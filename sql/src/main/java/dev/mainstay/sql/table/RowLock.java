@@ -36,7 +36,7 @@ final class RowLock {
     private final int keyColumn;
     private final LockWaitPolicy waitPolicy;
 
-    /// The last result of [#lockAndRecord]. The fields below hold that row's key, version and lock
+    /// The last result of [#lockNewest]. The fields below hold that row's key, version and lock
     /// strength.
     private LockResult found = LockResult.UNCHANGED;
 
@@ -180,8 +180,8 @@ final class RowLock {
                 "could not obtain lock on row in relation \"%s\"".formatted(layout.table().name()));
     }
 
-    /// Replaces the table's columns in a row of the plan if [#lockAndRecord] found a newer version.
-    /// A deleted row loses its key, like the missing side of an outer join.
+    /// Replaces the table's columns in a row of the plan if [#lockNewest] found a newer version. A
+    /// deleted row loses its key, like the missing side of an outer join.
     void putNewest(Recheck.Table table, @Nullable Object[] row) {
         if (found == LockResult.DELETED) {
             row[keyColumn] = null;
@@ -195,7 +195,7 @@ final class RowLock {
         }
     }
 
-    /// Returns the key under which [#lockAndRecord] found the last row.
+    /// Returns the key under which [#lockNewest] found the last row.
     byte[] key() {
         return key;
     }
