@@ -116,7 +116,8 @@ final class CollectingAggregates {
         }
     }
 
-    /// Arrays of one shape become the parts of an array with one dimension more.
+    /// The state of `array_agg` over arrays. The inputs must have the same shape, and the result
+    /// has one more dimension.
     private static final class Nested implements Aggregate.State {
 
         private final NestedArrayBuilder arrays;

@@ -10,7 +10,7 @@ final class ExactSum {
     /// The greatest scale of all inputs, which is the scale of the sum.
     private int scale;
 
-    /// With the value `small / 10^scale`, to be added to `rest`.
+    /// The unscaled part of the sum that fits a `long`. The whole sum is `small / 10^scale + rest`.
     private long small;
 
     private BigDecimal rest = BigDecimal.ZERO;

@@ -10,8 +10,8 @@ import java.math.RoundingMode;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// `sum`, `avg`, `variance` and `stddev` of numeric, and the last two of integers too: from the
-/// exact sums of the values and of their squares.
+/// `sum` and `avg` of numeric, and `variance` and `stddev` of numeric and integers. All are
+/// computed from exact sums of the values and their squares.
 final class NumericStatistics {
 
     private enum Result {
@@ -46,7 +46,7 @@ final class NumericStatistics {
         private long count;
         private final ExactSum sum = new ExactSum();
 
-        /// May be longer than a numeric, though the variance is none.
+        /// The sum of squares, which may overflow a numeric even if the variance does not.
         private BigDecimal squares = BigDecimal.ZERO;
 
         /// NaN and the infinities are counted separately, so that they can be removed again.
@@ -55,7 +55,7 @@ final class NumericStatistics {
         private long infinities;
         private long negativeInfinities;
 
-        /// How many values have the greatest scale, which the result shows.
+        /// The number of values that have the greatest scale, which is the scale of the result.
         private long widest;
 
         Moments(Result result) {

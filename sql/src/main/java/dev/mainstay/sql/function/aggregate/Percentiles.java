@@ -17,8 +17,8 @@ import dev.mainstay.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `mode`, `percentile_disc` and `percentile_cont` WITHIN GROUP: they see the values in their order
-/// and leave nulls out.
+/// The ordered-set aggregates `mode`, `percentile_disc` and `percentile_cont`. They receive sorted
+/// input and ignore nulls.
 final class Percentiles {
 
     private Percentiles() {}
@@ -33,7 +33,7 @@ final class Percentiles {
         }
     }
 
-    /// The most frequent value; the first one if there is a tie.
+    /// The state of `mode`, which finds the most frequent value. The first value wins a tie.
     private static final class Mode implements Aggregate.State {
 
         private final CallSite call;
@@ -131,7 +131,7 @@ final class Percentiles {
             return place == below ? low : between(low, values.get(below + 1), place - below);
         }
 
-        /// Floats and intervals only.
+        /// Interpolates between two floats or two intervals.
         private @Nullable Object between(Object low, Object high, double part) {
             if (low instanceof Double from) {
                 return from + part * ((double) high - from);

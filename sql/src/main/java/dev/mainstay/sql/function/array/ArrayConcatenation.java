@@ -50,7 +50,7 @@ public final class ArrayConcatenation {
         return longer(array, elements);
     }
 
-    /// The lower bound stays.
+    /// Returns an array of the given elements with the lower bound of `array`.
     private static PgArray longer(PgArray array, @Nullable Object[] elements) {
         return array.dimensions() == 0
                 ? PgArray.of(array.elementType(), elements)
@@ -71,7 +71,7 @@ public final class ArrayConcatenation {
                     "Arrays of %d and %d dimensions are not compatible for concatenation."
                             .formatted(a.dimensions(), b.dimensions()));
         }
-        // The one with fewer dimensions is an element of the other.
+        // The array with fewer dimensions becomes an element of the other array.
         var shape = difference >= 0 ? a : b;
         var part = difference >= 0 ? b : a;
         int skipped = difference == 0 ? 1 : 0;
@@ -93,7 +93,7 @@ public final class ArrayConcatenation {
         return new PgArray(a.elementType(), lengths, shape.lowerBounds(), elements);
     }
 
-    /// Whether all but the first of `a` are those of `b` from `start` on.
+    /// Returns true if `a` from index 1 on equals `b` from index `start` on.
     private static boolean isSameBehind(int[] a, int[] b, int start) {
         return Arrays.equals(a, 1, a.length, b, start, b.length);
     }

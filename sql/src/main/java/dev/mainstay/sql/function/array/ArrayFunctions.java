@@ -65,7 +65,7 @@ public final class ArrayFunctions {
                 : null;
     }
 
-    /// Whether each element of `part` is in `array`; NULL is in none.
+    /// Returns true if every element of `part` is in `array`. NULL matches nothing.
     private static boolean containsAll(PgArray array, PgArray part) {
         var codec = array.elementType().codec();
         for (var element : part.elements()) {
@@ -98,7 +98,7 @@ public final class ArrayFunctions {
         return false;
     }
 
-    /// Without the last `count` of the first dimension; then it counts from 1.
+    /// Removes the last `count` entries of the first dimension. The result's subscripts start at 1.
     private static PgArray trim(PgArray array, int count) {
         int length = array.dimensions() == 0 ? 0 : array.lengths()[0];
         if (count < 0 || count > length) {

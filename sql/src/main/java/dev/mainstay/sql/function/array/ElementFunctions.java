@@ -176,7 +176,7 @@ public final class ElementFunctions {
         return ArrayErrors.subscript("wrong number of array subscripts").withDetail(detail);
     }
 
-    /// The number of thresholds that are not above the value; they must be sorted.
+    /// Returns the number of thresholds that are at most `value`. The thresholds must be sorted.
     private static int bucket(Object value, PgArray thresholds) {
         if (thresholds.dimensions() > 1) {
             throw ArrayErrors.subscript("thresholds must be one-dimensional array");

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The labels of an enum type, which the argument's type names; its value may be null.
+/// Functions that return the labels of an enum type. Only the argument's type selects the enum, so
+/// its value may be null.
 public final class EnumFunctions {
 
     private EnumFunctions() {}

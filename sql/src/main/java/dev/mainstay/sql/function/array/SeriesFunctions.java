@@ -44,7 +44,8 @@ public final class SeriesFunctions {
                 .rows("#13208", (_, a) -> numbered(array(a[0])));
     }
 
-    /// `information_schema._pg_expandarray`: each element with its place from 1.
+    /// Implements `information_schema._pg_expandarray`: returns each element with its position,
+    /// counted from 1.
     private static Iterator<@Nullable Object> numbered(PgArray array) {
         var types = List.of(array.elementType(), Types.get(Oids.INT4));
         var rows = new CheckedList<@Nullable Object>();
@@ -68,7 +69,7 @@ public final class SeriesFunctions {
         return new Numbers(integer(arguments[0]), integer(arguments[1]), step, box);
     }
 
-    /// Counts without overflowing its type.
+    /// An integer series that stops without overflowing its type.
     private static final class Numbers implements Iterator<@Nullable Object> {
 
         private final long stop;

@@ -51,7 +51,7 @@ public final class ControlFunctions {
                                         .end());
     }
 
-    /// For superusers and `pg_monitor`.
+    /// Implements `pg_ls_waldir`, which only superusers and members of `pg_monitor` may call.
     private static Iterator<@Nullable Object> logFiles(CallSite call) {
         if (!call.env().session().backend().isMemberOf(MONITOR)) {
             throw new SqlException(

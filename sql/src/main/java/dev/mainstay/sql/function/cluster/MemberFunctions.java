@@ -59,8 +59,8 @@ public final class MemberFunctions {
                                 "member \"" + name + "\" does not exist"));
     }
 
-    /// A voter votes as soon as it has caught up: nothing is left to be done once it has joined. A
-    /// replica never does, until it is promoted.
+    /// Adds a member. A voter starts to vote as soon as it has caught up, with no further step. A
+    /// replica does not vote until it is promoted.
     private static Object add(CallSite call, @Nullable Object[] arguments) {
         checkMayChange(call, "add_member");
         var role = String.valueOf(arguments[1]);

@@ -90,14 +90,17 @@ public final class RecoveryFunctions {
                 .anyMatch(node -> node.name().equals(self) && node.votes());
     }
 
-    /// A session that writes may ask for the position of its commits, wherever the leader is.
+    /// Throws if the session is on a standby. A session that can write may ask for the position of
+    /// its commits, wherever the leader is.
     private static void checkLeader(CallSite call) {
         if (call.env().session().backend().isStandby()) {
             throw inProgress("WAL control functions");
         }
     }
 
-    /// @param what cannot be executed now
+    /// Returns the error `recovery is in progress`.
+    ///
+    /// @param what the operation that cannot be executed, for the hint
     static SqlException inProgress(String what) {
         return new SqlException(
                         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "recovery is in progress")

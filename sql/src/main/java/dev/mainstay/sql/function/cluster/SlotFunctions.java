@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// PostgreSQL's functions of physical replication slots.
 public final class SlotFunctions {
 
-    /// Where [#fields] has `datoid`.
+    /// The index of `datoid` in the result of [#fields].
     public static final int DATABASE_FIELD = 3;
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9_]*");
@@ -41,7 +41,8 @@ public final class SlotFunctions {
                 .rows("pg_get_replication_slots", (call, _) -> list(call));
     }
 
-    /// For those who may change them.
+    /// Returns the replication slots, after checking that the current role is a superuser or has
+    /// REPLICATION.
     private static ReplicationSlots slots(CallSite call) {
         var backend = call.env().session().backend();
         var role = call.env().catalog().role(backend.currentRole());
@@ -84,7 +85,7 @@ public final class SlotFunctions {
         return answer(name, slots.create(name, bool(arguments[1]), most));
     }
 
-    /// PostgreSQL tells no position of a physical slot's copy.
+    /// Copies a physical slot. As in PostgreSQL, the result has no LSN.
     private static Object copy(CallSite call, @Nullable Object[] arguments) {
         var slots = slots(call);
         var name = newName(arguments[1], arguments.length > 2 && bool(arguments[2]));
@@ -123,7 +124,7 @@ public final class SlotFunctions {
                                 - env.engine().cluster().position().lsn());
     }
 
-    /// A row of `pg_get_replication_slots()`.
+    /// Returns the slot's row of `pg_get_replication_slots()`.
     public static @Nullable Object[] fields(Env env, ReplicationSlots.SlotStatus slot) {
         return new @Nullable Object[] {
             slot.name(),

@@ -32,7 +32,7 @@ public final class DigestFunctions {
                 .zero("pg_random_uuid", _ -> UUID.randomUUID());
     }
 
-    /// Of text, in its encoding, or bytea.
+    /// Returns the bytes of a bytea, or the UTF-8 bytes of a text.
     private static byte[] raw(@Nullable Object value) {
         return value instanceof Bytes bytes
                 ? bytes.bytes()

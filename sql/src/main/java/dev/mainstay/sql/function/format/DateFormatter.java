@@ -36,9 +36,11 @@ final class DateFormatter {
         this.isInterval = isInterval;
     }
 
-    /// @param timestamp as the zone's clocks show it
+    /// Formats a timestamp.
+    ///
+    /// @param timestamp the local time
     /// @param offset in seconds east of UTC
-    /// @param zone its abbreviation; empty for none
+    /// @param zone the zone's abbreviation, or empty if there is no zone
     static String timestamp(long timestamp, int offset, String zone, String template) {
         var formatter = new DateFormatter(false);
         var parts = DateTimeParts.of(timestamp);
@@ -221,7 +223,7 @@ final class DateFormatter {
         number(value, digits == 1 ? 1 : width(isFilled, digits, counted(year)));
     }
 
-    /// Years before Christ count upwards.
+    /// Returns the year as it is displayed: year 0 is 1 BC, year -1 is 2 BC.
     private int counted(int year) {
         return isInterval || year > 0 ? year : 1 - year;
     }
@@ -253,7 +255,7 @@ final class DateFormatter {
         out.append(text).repeat(' ', Math.max(0, width - text.length()));
     }
 
-    /// A minus sign does not count towards the width.
+    /// Returns the width to pad a number to: 0 with `FM`, else `digits` plus room for a minus sign.
     private static int width(boolean isFilled, int digits, long value) {
         return isFilled ? 0 : value >= 0 ? digits : digits + 1;
     }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// A field of a date template, as `YYYY`. Those that write letters come in the cases that they
-/// write, the others also in lower case.
+/// A pattern in a date template, such as `YYYY`. A pattern that writes letters has one spelling for
+/// each case that it can write; the other patterns are also accepted in lower case.
 record DatePattern(String text, Field field, Case letters) {
 
     enum Case {
@@ -15,14 +15,14 @@ record DatePattern(String text, Field field, Case letters) {
         LOWER
     }
 
-    /// Which calendar a field belongs to when a date is read.
+    /// The calendar that a field belongs to when a date is parsed.
     enum Calendar {
         ANY,
         GREGORIAN,
         ISO_WEEK
     }
 
-    /// What a field is; `isDigits` says that digits may follow it without a gap.
+    /// The meaning of a pattern. `isDigits` is true for a field that is written as digits.
     enum Field {
         AD_DOTTED(false, Calendar.ANY),
         AM_DOTTED(false, Calendar.ANY),
@@ -71,7 +71,7 @@ record DatePattern(String text, Field field, Case letters) {
         }
     }
 
-    /// The first pattern that matches is used.
+    /// All patterns, in the order in which they are tried. The first match wins.
     private static final List<DatePattern> ALL = all();
 
     private static List<DatePattern> all() {

@@ -23,10 +23,11 @@ final class DateScanner {
     private int at;
     private boolean isFixed;
 
-    /// How many characters more were skipped than the template has.
+    /// The number of input characters that were skipped beyond those in the template.
     private int skipped;
 
-    /// @param isStandard whether the text must match to the letter, as the SQL standard wants it
+    /// @param isStandard true if the text must match the template exactly, as the SQL standard
+    ///   requires
     private DateScanner(String input, String template, boolean isStandard) {
         this.input = input;
         this.isStandard = isStandard;
@@ -174,7 +175,8 @@ final class DateScanner {
         }
     }
 
-    /// A minus before the hour may have been passed as punctuation.
+    /// Reads the hour of a zone offset. Its minus sign may already have been skipped as a
+    /// separator.
     private void zoneHour(int index, DatePattern pattern) {
         char c = input.charAt(at);
         boolean isNegative;
@@ -210,7 +212,7 @@ final class DateScanner {
         return end;
     }
 
-    /// Which of the names is next, in any case.
+    /// Reads one of the names, ignoring case, and returns its index.
     private int word(DatePattern pattern, String... names) {
         for (int i = 0; i < names.length; i++) {
             if (input.regionMatches(true, at, names[i], 0, names[i].length())) {
@@ -225,7 +227,8 @@ final class DateScanner {
         throw ScanErrors.noSuchName(input.substring(at, end), pattern.text());
     }
 
-    /// An integer of `length` characters; of any number where something else than a digit follows.
+    /// Reads an integer of `length` characters, or of any length with `FM` or if no digit can
+    /// follow the field.
     private int number(int index, int length) {
         var name = nodes.get(index).pattern();
         var field = name == null ? "" : name.text();
@@ -251,7 +254,7 @@ final class DateScanner {
         return ScanErrors.integer(input.substring(from, end), field);
     }
 
-    /// Whether the next thing in the template can be no digit.
+    /// Returns true if the template allows no digit directly after the node at `index`.
     private boolean isBeforeGap(int index) {
         if (nodes.get(index).ordinal() != Ordinal.NONE || index + 1 == nodes.size()) {
             return true;

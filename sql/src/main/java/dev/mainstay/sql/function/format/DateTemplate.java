@@ -10,24 +10,26 @@ record DateTemplate(List<Node> nodes) {
 
     enum Kind {
         FIELD,
-        /// Punctuation.
+        /// A punctuation character.
         SEPARATOR,
         SPACE,
-        /// Something else without quotes.
+        /// Any other unquoted character.
         OTHER,
-        /// Between quotes.
+        /// Text in double quotes.
         TEXT
     }
 
-    /// What follows a number: nothing, `TH` or `th`.
+    /// The ordinal suffix after a number: none, `TH` or `th`.
     enum Ordinal {
         NONE,
         UPPER,
         LOWER
     }
 
-    /// @param isFilled `FM`: no blanks and zeros that only fill up
-    /// @param text the character itself, if it is no field
+    /// One element of a template.
+    ///
+    /// @param isFilled true with `FM`, which suppresses padding blanks and zeros
+    /// @param text the literal character, if the node is not a field
     record Node(
             Kind kind,
             @Nullable DatePattern pattern,

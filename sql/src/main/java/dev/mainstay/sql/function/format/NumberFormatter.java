@@ -14,14 +14,14 @@ final class NumberFormatter {
     private final String digits;
     private final boolean isNegative;
 
-    /// Places of the template that the number leaves empty.
+    /// The number of leading digit positions that the number does not fill.
     private final int blanks;
 
     private final StringBuilder out = new StringBuilder();
     private final SignPlace signPlace;
     private final boolean hasBrackets;
 
-    /// The last digit that `FM` leaves, or [#NONE].
+    /// The index of the last digit that `FM` keeps, or [#NONE].
     private final int lastRelevant;
 
     private final int lastPlace;
@@ -30,11 +30,12 @@ final class NumberFormatter {
     private boolean isSignWritten;
     private boolean isInside;
 
-    /// Where the output ends because the template wanted more digits than there are.
+    /// The length to which the output is cut if the template asks for more digits than the number
+    /// has.
     private int cut = Integer.MAX_VALUE;
 
-    /// @param before digits of the template before the point, shifted ones included
-    /// @param after digits after the point
+    /// @param before the template's digits before the point, including those shifted by `V`
+    /// @param after the digits after the point
     NumberFormatter(
             NumberTemplate template, String digits, boolean isNegative, int before, int after) {
         this.template = template;
@@ -133,7 +134,8 @@ final class NumberFormatter {
         }
     }
 
-    /// `.5` for 9.9: a lone zero before the point is left out.
+    /// Returns true at a lone zero before the point, which is omitted: the template `9.9` writes
+    /// `.5`.
     private boolean isBareZero() {
         return !template.hasZero() && at == 0 && digits.charAt(0) == '0' && template.after != 0;
     }

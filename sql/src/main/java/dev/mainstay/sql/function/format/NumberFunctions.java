@@ -35,7 +35,10 @@ final class NumberFunctions {
                                 text(b).isEmpty() ? null : NumberScanner.scan(text(a), text(b)));
     }
 
-    /// @param mode how an exponential form is rounded: int4 goes through float8
+    /// Formats an integer.
+    ///
+    /// @param mode the rounding of the exponential form, which differs for int4 because PostgreSQL
+    ///   converts it to float8
     private static String integer(long value, String format, RoundingMode mode) {
         var template = NumberTemplate.of(format);
         if (template.isRoman) {
@@ -105,7 +108,7 @@ final class NumberFunctions {
         return fill(template, rounded.abs().toPlainString(), rounded.signum() < 0, after);
     }
 
-    /// Digits that the template has no room for become #.
+    /// Formats the digits. A number that is too large for the template is written as `#` signs.
     private static String fill(
             NumberTemplate template, String digits, boolean isNegative, int after) {
         int before = template.before + template.shift;

@@ -16,7 +16,7 @@ final class NumberScanner {
     private static final String NUMBER_CHARACTERS = "0123456789.,+-";
     private static final int TYPMOD_HEADER = 4;
 
-    /// Digits that the factor of `V` shows.
+    /// The scale of the factor that `V` applies.
     private static final int SHIFT_SCALE = 16;
 
     private final NumberTemplate template;
@@ -113,7 +113,7 @@ final class NumberScanner {
         }
     }
 
-    /// Passes characters that cannot belong to the number.
+    /// Skips up to `count` characters, stopping at any character that can be part of a number.
     private void skip(int count) {
         for (int i = 0; i < count && !isOver(); i++) {
             if (NUMBER_CHARACTERS.indexOf(input.charAt(at)) >= 0) {
@@ -127,7 +127,7 @@ final class NumberScanner {
         return index < input.length() && input.charAt(index) >= '0' && input.charAt(index) <= '9';
     }
 
-    /// Reads one character of the number; leaves the place at the last one read.
+    /// Reads one character of the number, and leaves `at` on the last character read.
     private void digit(boolean isDigitField) {
         if (input.charAt(at) == ' ') {
             at++;

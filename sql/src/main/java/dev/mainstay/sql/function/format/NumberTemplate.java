@@ -39,7 +39,9 @@ final class NumberTemplate {
         }
     }
 
-    /// @param field null for a character that is copied
+    /// One element of a template.
+    ///
+    /// @param field null for a literal character
     record Node(@Nullable Field field, boolean isLower, String text) {}
 
     enum SignPlace {
@@ -54,13 +56,13 @@ final class NumberTemplate {
 
     final List<Node> nodes = new CheckedList<>();
 
-    /// Digits before and after the point, and those that `V` shifts.
+    /// The numbers of digits before the point, after the point, and after `V`.
     int before;
 
     int after;
     int shift;
 
-    /// Which digit the first 0 is, counted from 1, and how many digits go up to the last one.
+    /// The positions of the first and the last `0` among the digits, counted from 1.
     int zeroStart;
 
     int zeroEnd;
@@ -75,7 +77,7 @@ final class NumberTemplate {
     boolean isExponential;
     boolean isBlank;
 
-    /// Where `S` stands, and how many digits were before it.
+    /// The position of `S`, and the number of digits before it.
     SignPlace sign = SignPlace.NONE;
 
     int digitsBeforeSign;

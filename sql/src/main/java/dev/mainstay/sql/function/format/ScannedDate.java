@@ -67,7 +67,7 @@ final class ScannedDate {
         put(Field.MONTH, value, pattern);
     }
 
-    /// @param value 0 is Sunday
+    /// @param value the day of the week, where 0 is Sunday
     void weekday(int value, DatePattern pattern) {
         put(Field.DAY_OF_WEEK, value, pattern);
         fields.put(Field.DAY_OF_WEEK, value + 1);
@@ -106,8 +106,10 @@ final class ScannedDate {
         put(Field.ZONE_MINUTE, value, pattern);
     }
 
-    /// @param read how many digits the text had
-    /// @param digits how many the template has
+    /// Sets the year, and expands it if it is short.
+    ///
+    /// @param read the number of digits in the text
+    /// @param digits the number of digits in the template
     void year(int value, int read, int digits, DatePattern pattern) {
         put(Field.YEAR, value, pattern);
         if (read < 4 && digits < 4) {
@@ -155,7 +157,7 @@ final class ScannedDate {
         return precision == 0 ? timestamp : SecondsPrecision.timestamp(timestamp, precision);
     }
 
-    /// Seconds east of UTC.
+    /// Returns the zone offset in seconds east of UTC.
     int offset() {
         return zoneSign * (get(Field.ZONE_HOUR) * 3600 + get(Field.ZONE_MINUTE) * 60);
     }

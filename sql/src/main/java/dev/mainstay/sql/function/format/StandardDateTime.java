@@ -7,8 +7,8 @@ import dev.mainstay.sql.type.calendar.Julian;
 import dev.mainstay.sql.type.time.SecondsPrecision;
 import dev.mainstay.sql.type.time.Timestamps;
 
-/// A text read by a template in the way of the SQL standard, as jsonpath's `datetime` does: the
-/// template also decides about the type.
+/// A date or time parsed by the SQL standard's rules, as in jsonpath's `datetime()`. The template
+/// also determines the type.
 ///
 /// @param type date, time, timetz, timestamp or timestamptz
 /// @param offset in seconds east of UTC, if the type has one

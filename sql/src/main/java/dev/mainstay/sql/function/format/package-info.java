@@ -1,5 +1,6 @@
-/// `to_char`, `to_date`, `to_timestamp` and `to_number`: values written and read by a template such
-/// as `YYYY-MM-DD` or `FM999.00`. Any thread.
+/// `to_char`, `to_date`, `to_timestamp` and `to_number`, which format and parse values by a
+/// template such as `YYYY-MM-DD` or `FM999.00`. Start at [FormatFunctions]. They may run on any
+/// thread.
 @NullMarked
 package dev.mainstay.sql.function.format;
 

@@ -46,6 +46,8 @@ final class FromJson {
         return columns;
     }
 
+    /// Converts a JSON object to a row.
+    ///
     /// @param base supplies the fields that the object lacks
     PgRecord row(JsonSource object, int type, List<RowColumn> columns, @Nullable PgRecord base) {
         var types =
@@ -72,7 +74,9 @@ final class FromJson {
         return new PgRecord(type, types, fields);
     }
 
-    /// @param present what a row had in this place: nested rows keep what the object lacks
+    /// Converts the JSON for one field to the field's type.
+    ///
+    /// @param present the field's previous value: a nested row keeps the fields that the JSON lacks
     private @Nullable Object value(
             JsonSource source,
             PgType declared,
@@ -137,7 +141,8 @@ final class FromJson {
         return new PgArray(element, lengths, lowerBounds, values.toArray());
     }
 
-    /// The first elements say how deep the array is.
+    /// Returns the length of each dimension, found by descending into the first element of each
+    /// level.
     private static int[] lengths(JsonSource array) {
         var lengths = new CheckedList<Integer>();
         JsonSource source = array;

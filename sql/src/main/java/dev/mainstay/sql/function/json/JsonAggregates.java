@@ -54,7 +54,7 @@ final class JsonAggregates {
         return bytes;
     }
 
-    /// Containers begin a new line each.
+    /// Builds a json array as text. An element that is an array or a row begins a new line.
     private static final class TextArray implements Aggregate.State {
 
         private final CallSite call;

@@ -49,8 +49,8 @@ final class JsonConstructors {
         return writer.out().toString();
     }
 
-    /// The arguments of a function that takes any number of them. `VARIADIC array` gives its
-    /// elements; null for a null array.
+    /// The arguments of a variadic function. `VARIADIC array` is expanded to the array's elements;
+    /// if that array is null, `of` returns null.
     private record Spread(PgType @Nullable [] types, @Nullable Object[] values) {
 
         static @Nullable Spread of(CallSite call, @Nullable Object[] arguments) {
@@ -202,7 +202,7 @@ final class JsonConstructors {
         return new SqlException(SqlState.ARRAY_ELEMENT_ERROR, message);
     }
 
-    /// Of `{key, value, …}` or `{{key, value}, …}`.
+    /// Reads keys and values from `{key, value, …}` or `{{key, value}, …}`.
     private static Pairs pairs(PgArray array) {
         int dimensions = array.dimensions();
         if (dimensions > 2) {

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A json or a jsonb from which SQL values are made.
+/// A json or jsonb value that is being converted to SQL values.
 sealed interface JsonSource {
 
     Kind kind();

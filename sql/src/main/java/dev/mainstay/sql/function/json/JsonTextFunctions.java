@@ -37,7 +37,9 @@ final class JsonTextFunctions {
                 .rows("json_each_text", (_, a) -> each(text(a[0]), true));
     }
 
-    /// @param isText whether a string loses its quotes and null is NULL
+    /// Returns the node's original text.
+    ///
+    /// @param isText true to unquote a string and to return NULL for JSON null, as `->>` does
     private static @Nullable String show(@Nullable JsonNode node, String input, boolean isText) {
         if (node == null || (isText && node.kind() == Kind.NULL)) {
             return null;

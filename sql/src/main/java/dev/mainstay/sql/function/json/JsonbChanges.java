@@ -48,7 +48,7 @@ final class JsonbChanges {
         return PathChange.apply(createsMissing ? Kind.SET : Kind.REPLACE, target, path, value);
     }
 
-    /// `jsonb_set_lax`: the last argument decides what a NULL as the new value does.
+    /// Implements `jsonb_set_lax`, whose last argument says how to treat a new value that is NULL.
     private static @Nullable Json setLax(@Nullable Object[] a) {
         if (a[0] == null || a[1] == null || a[3] == null) {
             return null;
@@ -109,7 +109,7 @@ final class JsonbChanges {
         return keys;
     }
 
-    /// Keys of an object, or strings of an array.
+    /// Removes the given keys from an object, or the given strings from an array.
     private static Json delete(Json value, Set<String> names) {
         return switch (value) {
             case Json.Members members -> {

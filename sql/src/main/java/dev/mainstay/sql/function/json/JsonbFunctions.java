@@ -41,7 +41,8 @@ final class JsonbFunctions {
         return (Json) Objects.requireNonNull(value);
     }
 
-    /// A string without its quotes, null as NULL, everything else as JSON.
+    /// Returns the text that `->>` shows: a string without its quotes, NULL for JSON null, and JSON
+    /// text for any other value.
     static @Nullable String show(@Nullable Json value) {
         return switch (value) {
             case null -> null;
@@ -63,7 +64,7 @@ final class JsonbFunctions {
         return place >= 0 && place < array.size() ? array.elements()[place] : null;
     }
 
-    /// A scalar on its own counts as an array of one.
+    /// Returns the element at `index`, treating a top-level scalar as an array of one element.
     private static @Nullable Json outermost(Json value, int index) {
         return value.isScalar() && (index == 0 || index == -1) ? value : element(value, index);
     }

@@ -11,7 +11,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Types;
 
-/// Operators that say whether a jsonb is, has or contains something.
+/// The jsonb operators that test for containment or for the existence of keys.
 final class JsonbPredicates {
 
     private JsonbPredicates() {}
@@ -60,7 +60,8 @@ final class JsonbPredicates {
         return true;
     }
 
-    /// An array also contains a scalar that is one of its elements.
+    /// Implements `@>`. At the top level, an array also contains a scalar that is one of its
+    /// elements.
     static boolean contains(Json value, Json part) {
         if (value instanceof Json.Array array && part.isScalar()) {
             return hasElement(array, part);

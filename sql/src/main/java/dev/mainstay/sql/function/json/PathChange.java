@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 record PathChange(Kind kind, @Nullable Object[] path, @Nullable Json value) {
 
     enum Kind {
-        /// Only what is there already.
+        /// Replaces an existing value only.
         REPLACE,
-        /// Also a key or an element that is missing.
+        /// Replaces a value, or adds the key or element if it is missing.
         SET,
         INSERT_BEFORE,
         INSERT_AFTER,

@@ -68,12 +68,14 @@ final class ToJson {
         };
     }
 
-    /// JSON has no infinite numbers.
+    /// Converts a numeric. NaN and the infinities become strings, because JSON has no such numbers.
     private static Json number(Numeric value) {
         return value.isFinite() ? new Json.Numeral(value) : new Json.Text(value.toString());
     }
 
-    /// @param next where the next element is
+    /// Converts one dimension of an array.
+    ///
+    /// @param next holds the index of the next element, which the call advances
     private static Json array(PgArray array, int dimension, int[] next, CallSite call, int depth) {
         if (array.dimensions() == 0) {
             return Json.Array.EMPTY;

@@ -16,7 +16,7 @@ import dev.mainstay.sql.type.json.JsonWriter;
 import dev.mainstay.sql.type.time.IsoText;
 import org.jspecify.annotations.Nullable;
 
-/// Writes SQL values as the text of a json. One object a text.
+/// Writes SQL values as json text. Each text needs a new instance.
 final class ToJsonText {
 
     private final CallSite call;
@@ -31,7 +31,9 @@ final class ToJsonText {
         return out;
     }
 
-    /// @param hasLines whether the elements of the outermost container have a line each
+    /// Appends a value as JSON.
+    ///
+    /// @param hasLines true to put each element of the outermost container on its own line
     void append(@Nullable Object value, PgType declared, boolean hasLines) {
         ValueLimit.check(out.length() + (value instanceof String text ? (long) text.length() : 0));
         var type = declared.kind() == TypeKind.DOMAIN ? baseOf(declared, call) : declared;
@@ -137,7 +139,7 @@ final class ToJsonText {
         out.append('}');
     }
 
-    /// A value as the key of an object.
+    /// Returns the text of a scalar value for use as an object key.
     static String key(Object value, PgType declared, CallSite call) {
         var type = declared.kind() == TypeKind.DOMAIN ? baseOf(declared, call) : declared;
         boolean isScalar =

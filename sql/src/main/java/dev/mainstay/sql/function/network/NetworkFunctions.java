@@ -11,7 +11,7 @@ import dev.mainstay.sql.type.InetText;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// inet and cidr: parts of an address, networks in networks.
+/// Functions of inet and cidr: the parts of an address, and subnet containment.
 public final class NetworkFunctions {
 
     private NetworkFunctions() {}
@@ -40,7 +40,7 @@ public final class NetworkFunctions {
         HardwareAddresses.register(builtins);
     }
 
-    /// Without the bytes behind the mask: `10.1/16`.
+    /// Formats a network without the bytes after its mask, such as `10.1/16`.
     private static String abbreviated(Inet value) {
         var host = InetText.host(value);
         int kept = Math.max(1, (value.bits() + 7) / 8);
@@ -63,7 +63,7 @@ public final class NetworkFunctions {
                 .one("network_hostmask", (_, a) -> mask(inet(a), false));
     }
 
-    /// With all bits behind the first `bits` cleared, or set.
+    /// Returns the address with all bits after the first `bits` cleared, or set if `isSet`.
     private static Inet masked(Inet value, int bits, boolean isSet) {
         byte[] address = value.address().clone();
         for (int i = bits; i < value.maxBits(); i++) {
@@ -106,7 +106,7 @@ public final class NetworkFunctions {
         return a.maxBits() == b.maxBits();
     }
 
-    /// Whether `part` lies in `whole` and has at least `more` bits more.
+    /// Returns true if `part` lies within `whole` and its mask is at least `more` bits longer.
     private static boolean contains(Inet whole, Inet part, int more) {
         return isSameFamily(whole, part)
                 && part.bits() >= whole.bits() + more

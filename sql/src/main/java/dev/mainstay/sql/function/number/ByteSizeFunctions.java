@@ -19,7 +19,7 @@ public final class ByteSizeFunctions {
 
     private static final List<String> UNITS = List.of("bytes", "kB", "MB", "GB", "TB", "PB");
 
-    /// From here on the next unit is used.
+    /// The value from which the next larger unit is used.
     private static final long LIMIT = 10 * 1024;
 
     private ByteSizeFunctions() {}
@@ -34,7 +34,7 @@ public final class ByteSizeFunctions {
         if (!size.isFinite() || size.abs().compareTo(Numeric.of(LIMIT)) < 0) {
             return size + " bytes";
         }
-        // One bit more than the unit needs stays, to round by.
+        // Keep one extra bit for rounding.
         BigInteger halves = size.truncate(0).unscaled().abs().shiftRight(9);
         int unit = 1;
         while (unit < UNITS.size() - 1
@@ -57,7 +57,7 @@ public final class ByteSizeFunctions {
         return IntegerWidth.INT8.of(number.multiply(Numeric.of(factor(unit, text))));
     }
 
-    /// Where `[+-]digits[.digits][e[+-]digits]` ends, or -1 if there is no number.
+    /// Returns the index after `[+-]digits[.digits][e[+-]digits]`, or -1 if there is no number.
     private static int numberEnd(String text, int start) {
         int at = start;
         if (text.startsWith("-", at) || text.startsWith("+", at)) {

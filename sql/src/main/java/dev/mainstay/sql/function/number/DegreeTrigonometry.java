@@ -32,12 +32,12 @@ final class DegreeTrigonometry {
                 .two("datan2d", (_, a, b) -> Math.atan2(float8(a), float8(b)) / ATAN_ONE * 45);
     }
 
-    /// From 0 to 30 degrees.
+    /// Returns the sine of an angle from 0 to 30 degrees.
     private static double sinSmall(double degrees) {
         return Math.sin(degrees * RADIANS) / SIN_30 / 2;
     }
 
-    /// From 0 to 60 degrees.
+    /// Returns the cosine of an angle from 0 to 60 degrees.
     private static double cosSmall(double degrees) {
         return 1 - (1 - Math.cos(degrees * RADIANS)) / ONE_MINUS_COS_60 / 2;
     }
@@ -99,7 +99,7 @@ final class DegreeTrigonometry {
                 isTangent
                         ? sinAcute(degrees) / cosAcute(degrees) / TAN_45
                         : cosAcute(degrees) / sinAcute(degrees) / COT_45;
-        // No -0 at the whole turns.
+        // Never return -0.
         return sign * result == 0 ? 0 : sign * result;
     }
 

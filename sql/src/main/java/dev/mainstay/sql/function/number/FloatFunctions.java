@@ -18,7 +18,7 @@ public final class FloatFunctions {
                 .two("float8mi", (_, a, b) -> add(float8(a), -float8(b)))
                 .two("float8mul", (_, a, b) -> multiply(float8(a), float8(b)))
                 .two("float8div", (_, a, b) -> divide(float8(a), float8(b)));
-        // A real and a double meet as doubles.
+        // Operators that mix float4 and float8 compute in float8.
         for (var pair : new String[] {"float48", "float84"}) {
             builtins.two(pair + "pl", (_, a, b) -> add(real(a), real(b)))
                     .two(pair + "mi", (_, a, b) -> add(real(a), -real(b)))
@@ -128,7 +128,7 @@ public final class FloatFunctions {
                 .two("float4smaller", (_, a, b) -> isGreater(real(b), real(a)) ? a : b);
     }
 
-    /// NaN is the greatest.
+    /// Returns true if `a > b`, where NaN is greater than every other value.
     private static boolean isGreater(double a, double b) {
         return a > b || (Double.isNaN(a) && !Double.isNaN(b));
     }

@@ -7,7 +7,7 @@ import static dev.mainstay.sql.function.StrictArguments.integer;
 
 import dev.mainstay.sql.function.Builtins;
 
-/// Arithmetic and bits of int2, int4 and int8.
+/// Arithmetic and bitwise operators of int2, int4 and int8.
 public final class IntegerFunctions {
 
     private IntegerFunctions() {}
@@ -15,7 +15,7 @@ public final class IntegerFunctions {
     public static void register(Builtins builtins) {
         registerInt4(builtins);
         registerInt8(builtins);
-        // Of two types the result has the wider one.
+        // An operator that mixes two types returns the wider type.
         registerMixed(builtins, "int2", IntegerWidth.INT2);
         registerMixed(builtins, "int24", IntegerWidth.INT4);
         registerMixed(builtins, "int42", IntegerWidth.INT4);
@@ -143,7 +143,8 @@ public final class IntegerFunctions {
                 .two("int8lcm", (_, a, b) -> lcm(int8(a), int8(b)));
     }
 
-    /// Negative only if the result is 2⁶³.
+    /// Returns the greatest common divisor. The result is negative only if it is 2⁶³, which
+    /// overflows.
     private static long gcd(long a, long b) {
         long x = a;
         long y = b;

@@ -5,7 +5,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Numeric;
 import java.math.BigInteger;
 
-/// An integer type as a range of numbers.
+/// The range of an integer type, with conversions to that type.
 public enum IntegerWidth {
     INT2("int2", "smallint", Short.MIN_VALUE),
     INT4("int4", "integer", Integer.MIN_VALUE),
@@ -32,7 +32,7 @@ public enum IntegerWidth {
 
     /// Converts a number to this type, or throws 22003 if it is out of range.
     public Object of(long value) {
-        // As ~min is the greatest number.
+        // ~min is the type's maximum.
         if (value < min || value > ~min) {
             throw outOfRange();
         }

@@ -10,7 +10,7 @@ import dev.mainstay.sql.function.Fn;
 import dev.mainstay.sql.type.Numeric;
 import java.math.BigInteger;
 
-/// pg_lsn as a number of bytes, and the greater and smaller of it and xid8.
+/// Byte arithmetic on pg_lsn, and the larger and smaller of two pg_lsn or xid8 values.
 public final class LsnFunctions {
 
     private static final BigInteger RANGE = BigInteger.ONE.shiftLeft(64);

@@ -8,7 +8,7 @@ public final class NumberErrors {
 
     private NumberErrors() {}
 
-    /// 22003 `integer out of range`.
+    /// Returns error 22003, such as `integer out of range`.
     public static SqlException outOfRange(String type) {
         return new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, type + " out of range");
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Arithmetic, rounding and powers of numeric.
 public final class NumericFunctions {
 
-    /// More digits than a numeric may have.
+    /// The largest number whose factorial fits a numeric.
     private static final int MAX_FACTORIAL = 32_177;
 
     private static final Numeric TEN = Numeric.of(10);
@@ -83,7 +83,7 @@ public final class NumericFunctions {
                 .two("numeric_power", (_, a, b) -> NumericMath.power(numeric(a), numeric(b)));
     }
 
-    /// Of fractions too: of their digits at a common scale.
+    /// Returns the greatest common divisor. Fractions are first brought to a common scale.
     private static Numeric gcd(Numeric a, Numeric b) {
         if (!a.isFinite() || !b.isFinite()) {
             return Numeric.NAN;
@@ -118,7 +118,8 @@ public final class NumericFunctions {
         return value < 2 ? Numeric.ONE : Numeric.of(product(2, value), 0);
     }
 
-    /// By halves, so that the numbers multiplied are about as long.
+    /// Multiplies the integers from `from` to `to`. Splitting the range in halves keeps the
+    /// operands similar in length.
     private static BigInteger product(long from, long to) {
         if (to - from < 8) {
             var product = BigInteger.valueOf(from);

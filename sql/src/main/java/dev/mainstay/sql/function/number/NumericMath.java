@@ -40,12 +40,12 @@ public final class NumericMath {
                 value, NumericScale.limit(NumericScale.MIN_SIGNIFICANT - weight, value.scale()));
     }
 
-    /// Of a finite number that is not negative.
+    /// Returns the square root of a finite, non-negative number, rounded to `scale`.
     public static Numeric squareRoot(Numeric value, int scale) {
         if (value.signum() == 0) {
             return Numeric.of(0, scale);
         }
-        // The whole root of the digits, shifted so that it has one digit more than is shown.
+        // Take the integer root, scaled to have one extra digit for rounding.
         var digits = value.toBigDecimal().movePointRight(2 * (scale + 1));
         var root = digits.toBigInteger().sqrt();
         return Numeric.of(new BigDecimal(root, scale + 1).setScale(scale, RoundingMode.HALF_UP));
@@ -59,7 +59,7 @@ public final class NumericMath {
         return exp(value.toBigDecimal(), scaleOfPower(estimate, value.scale()));
     }
 
-    /// Digits to show of e to that power.
+    /// Returns the result scale for e raised to `exponent`.
     private static int scaleOfPower(double exponent, int least) {
         double weight = Math.clamp(exponent * LOG10_E, -MAX_WEIGHT, MAX_WEIGHT);
         return NumericScale.limit(NumericScale.MIN_SIGNIFICANT - (int) weight, least);
@@ -83,7 +83,8 @@ public final class NumericMath {
                 SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "value overflows numeric format");
     }
 
-    /// By halving the exponent until the series is short, and squaring the result as often.
+    /// Computes e to the power by halving the exponent until the series is short, then squaring the
+    /// result once per halving.
     private static BigDecimal exp(BigDecimal exponent, MathContext precision) {
         int halvings =
                 Math.max(0, Math.getExponent(exponent.doubleValue()) + 8)
@@ -120,7 +121,7 @@ public final class NumericMath {
         }
     }
 
-    /// About the decimal exponent of the logarithm.
+    /// Estimates the decimal exponent of the value's natural logarithm.
     private static int weightOfLn(Numeric value) {
         var exact = value.toBigDecimal();
         if (exact.compareTo(NEAR_ONE_BELOW) >= 0 && exact.compareTo(NEAR_ONE_ABOVE) <= 0) {
@@ -136,14 +137,15 @@ public final class NumericMath {
         return Math.log(value.movePointLeft(exponent).doubleValue()) + exponent * LN_10;
     }
 
-    /// With `digits` right digits behind the point.
+    /// Returns the natural logarithm, correct to `digits` decimal places.
     private static BigDecimal ln(BigDecimal value, int digits) {
         var exact = new MathContext(digits + GUARD);
         var result = new BigDecimal(estimateLn(value));
         if (value.compareTo(BigDecimal.ONE) == 0) {
             return BigDecimal.ZERO;
         }
-        // Halley's method: each step trebles the number of right digits, of which a double has 12.
+        // Halley's method: each step triples the number of correct digits, starting with the 12 of
+        // the estimate.
         for (int right = 12; right < digits; right *= 3) {
             var power = exp(result, exact);
             var step =

@@ -11,7 +11,8 @@ import java.math.RoundingMode;
 /// Powers of numerics that need no logarithm: whole exponents and special values.
 final class NumericPower {
 
-    /// More digits before the point than a numeric may have, with room for a bad estimate.
+    /// A number of digits before the point that certainly overflows a numeric, with a margin for
+    /// estimation error.
     private static final double MAX_DIGITS = 3.0 * 32_767 * 4;
 
     private NumericPower() {}
@@ -30,7 +31,7 @@ final class NumericPower {
         return exponent.isFinite() && exponent.trim().unscaled().testBit(0);
     }
 
-    /// As POSIX says for C's `pow`.
+    /// Returns a power with a NaN or infinite operand, by POSIX's rules for `pow`.
     static Numeric ofSpecial(Numeric base, Numeric exponent) {
         if (base.equals(Numeric.ONE) || (exponent.isFinite() && exponent.signum() == 0)) {
             return Numeric.ONE;

@@ -5,7 +5,8 @@ import static dev.mainstay.sql.function.StrictArguments.float8;
 import dev.mainstay.sql.function.Builtins;
 import java.util.function.DoubleUnaryOperator;
 
-/// Angles in radians; [DegreeTrigonometry] has those in degrees.
+/// Trigonometric functions in radians, and hyperbolic functions. [DegreeTrigonometry] has the
+/// functions in degrees.
 public final class Trigonometry {
 
     static final double RADIANS_PER_DEGREE = 0.017453292519943295;
@@ -59,7 +60,7 @@ public final class Trigonometry {
 
     private static double cosh(double value) {
         double size = Math.abs(value);
-        // Between these `exp` is the more exact way.
+        // Between these bounds, the formula with `exp` is more accurate.
         if (size < 0.35 || size > 22) {
             return Math.cosh(value);
         }

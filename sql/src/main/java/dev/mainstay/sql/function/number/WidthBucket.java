@@ -11,8 +11,8 @@ import dev.mainstay.sql.type.Numeric;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 
-/// `width_bucket`: in which of `count` equal parts between two bounds a number lies; 0 and `count +
-/// 1` are outside. The bounds may be in either order.
+/// `width_bucket`: finds which of `count` equal buckets between two bounds holds a number. Numbers
+/// outside the bounds get 0 or `count + 1`. The bounds may be in either order.
 public final class WidthBucket {
 
     private WidthBucket() {}

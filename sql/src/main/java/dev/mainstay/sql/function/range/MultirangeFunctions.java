@@ -91,7 +91,7 @@ final class MultirangeFunctions {
                         .hull(parts.ranges().getFirst(), parts.ranges().getLast());
     }
 
-    /// `range_agg`.
+    /// The state of `range_agg`.
     private static final class Union implements Aggregate.State {
 
         private final CallSite call;

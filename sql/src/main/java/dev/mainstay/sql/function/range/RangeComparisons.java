@@ -90,7 +90,8 @@ final class RangeComparisons {
                 .one(kind + "upper_inf", (_, a) -> isInfinite(bound(a, false)));
     }
 
-    /// The first lower or the last upper one; null if there is nothing inside.
+    /// Returns the lower bound of the first range or the upper bound of the last, or null if the
+    /// value is empty.
     private static @Nullable Bound bound(@Nullable Object value, boolean isLower) {
         var parts = RangeParts.of(value);
         return parts.isEmpty() ? null : isLower ? parts.lower() : parts.upper();

@@ -42,7 +42,7 @@ public final class RangeFunctions {
         return order(call.argumentType(argument));
     }
 
-    /// Of a range or a multirange type.
+    /// Returns the ordering of a range or multirange type.
     static RangeOrder order(PgType type) {
         return type.codec() instanceof MultirangeCodec multirange
                 ? multirange.ranges().order()

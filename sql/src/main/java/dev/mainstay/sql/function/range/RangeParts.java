@@ -46,7 +46,7 @@ record RangeParts(List<PgRange> ranges) {
         return !isEmpty() && !others.isEmpty() && order.compare(upper(), others.lower()) < 0;
     }
 
-    /// Whether it does not go beyond the end of the other.
+    /// Implements `&<`: returns true if this value does not extend to the right of `others`.
     boolean endsWithin(RangeOrder order, RangeParts others) {
         return !isEmpty() && !others.isEmpty() && order.compare(upper(), others.upper()) <= 0;
     }

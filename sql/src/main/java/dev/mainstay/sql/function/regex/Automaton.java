@@ -21,7 +21,7 @@ final class Automaton {
 
     private static final int MAX_STATES = 5_000;
 
-    /// About what a state takes with its moves.
+    /// The approximate memory of a state with its transitions.
     private static final int STATE_BYTES = 1_024;
 
     private final NfaProgram program;
@@ -40,7 +40,8 @@ final class Automaton {
         }
     }
 
-    /// The instructions that wait for the next character, and what lies behind them.
+    /// A DFA state: the NFA instructions that wait for the next character, and the kind of the
+    /// previous character.
     private static final class State {
 
         private final int[] waiting;
@@ -156,7 +157,8 @@ final class Automaton {
         return known;
     }
 
-    /// Over a character that is not ASCII. Those that a state meets are few, so the map is copied.
+    /// Returns the transition on a non-ASCII character. A state meets few such characters, so its
+    /// map is copied on write.
     private Edge moveOver(int c, State state, CodePoints text, int at) {
         var known = state.others.get(c);
         if (known == null) {
@@ -170,7 +172,9 @@ final class Automaton {
         return known;
     }
 
-    /// @param c the character ahead, -1 at the end of the text
+    /// Computes a transition.
+    ///
+    /// @param c the next character, or -1 at the end of the text
     private Edge make(State state, int c, CodePoints text, int at) {
         Side ahead = c < 0 ? Side.NOTHING : Side.of(c);
         Side left = program.isBackward() ? ahead : state.behind;

@@ -2,7 +2,7 @@ package dev.mainstay.sql.function.regex;
 
 import org.jspecify.annotations.Nullable;
 
-/// Reads `[…]`, from behind its first bracket.
+/// Parses a bracket expression `[…]`, starting after the opening bracket.
 final class BracketParser {
 
     private static final CharSet NONE = CharSet.of(_ -> false);
@@ -82,7 +82,8 @@ final class BracketParser {
         set = set.or(CharSet.of(c -> c >= from && c <= to));
     }
 
-    /// A class, an equivalence class or an escape such as `\d`; null if there is none here.
+    /// Reads a character class, an equivalence class or an escape such as `\d`. Returns null if
+    /// none follows.
     private @Nullable CharSet namedSet() {
         if (skip("[:")) {
             var found = CharClass.named(name(":]"));

@@ -2,7 +2,7 @@ package dev.mainstay.sql.function.regex;
 
 import org.jspecify.annotations.Nullable;
 
-/// The classes that patterns name, as `[:alpha:]` and `\w`.
+/// The named character classes, such as `[:alpha:]` and `\w`.
 final class CharClass {
 
     static final CharSet DIGIT = CharSet.of(c -> c >= '0' && c <= '9');

@@ -31,7 +31,7 @@ final class CharSet {
         return of(c -> c == character);
     }
 
-    /// The character in all its cases.
+    /// Returns the set of a character in upper and lower case.
     static CharSet ofAnyCase(int character) {
         int lower = Character.toLowerCase(character);
         int upper = Character.toUpperCase(character);
@@ -57,7 +57,7 @@ final class CharSet {
         return of(c -> c != character && contains(c));
     }
 
-    /// With each letter in all its cases.
+    /// Returns a case-insensitive version of this set.
     CharSet inAnyCase() {
         return of(c ->
                 contains(c)

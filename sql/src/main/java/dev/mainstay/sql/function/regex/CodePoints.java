@@ -7,7 +7,7 @@ final class CodePoints {
 
     private final String text;
 
-    /// Only for a text with characters beyond U+FFFF.
+    /// The code points, or null if the text has no character beyond U+FFFF.
     private final int @Nullable [] points;
 
     CodePoints(String text) {

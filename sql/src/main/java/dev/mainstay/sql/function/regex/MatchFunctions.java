@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// `regexp_match` and the other functions that return matched substrings or their positions.
 final class MatchFunctions {
 
-    /// What a short text costs in a list, at least, and an array of one.
+    /// The minimum memory, in bytes, of a string in a list, and of an array with one string.
     private static final int ELEMENT = 56;
 
     private static final int MATCH = 160;
@@ -52,7 +52,8 @@ final class MatchFunctions {
         return found.isEmpty() ? null : (PgArray) found.getFirst();
     }
 
-    /// The groups of the first match, or of all; the whole match if there are no groups.
+    /// Returns the groups of the first match, or of every match with the flag `g`. A pattern
+    /// without groups yields the whole match.
     private static List<@Nullable Object> all(String source, String pattern, String flags) {
         var options = RegexOptions.of(flags);
         var regex = Regex.of(pattern, options);
@@ -93,7 +94,8 @@ final class MatchFunctions {
         return split(text(arguments[0]), text(arguments[1]), options);
     }
 
-    /// Empty matches at the ends and right behind another match split nothing.
+    /// Splits a text at the matches. Empty matches at either end or directly after another match
+    /// are ignored.
     private static List<@Nullable Object> split(
             String source, String pattern, RegexOptions options) {
         var text = new CodePoints(source);
@@ -114,7 +116,7 @@ final class MatchFunctions {
         return parts;
     }
 
-    /// The arguments that may be left out, with their defaults.
+    /// The optional arguments, with defaults filled in.
     private record Options(int start, int number, int endOption, String flags, int group) {}
 
     private static void registerPlaces(Builtins builtins) {
@@ -168,7 +170,8 @@ final class MatchFunctions {
                 : text.slice(offsets[at], offsets[at + 1]);
     }
 
-    /// Without any group the first is the whole match.
+    /// Returns the number of the group to report. In a pattern without groups, group 1 means the
+    /// whole match.
     private static int group(Options wanted, int @Nullable [] offsets) {
         return offsets != null && offsets.length == 2 && wanted.group == 1 ? 0 : wanted.group;
     }

@@ -7,13 +7,13 @@ import java.util.List;
 /// backwards matches the text from its end.
 final class NfaProgram {
 
-    /// Nested counts multiply, as in `((a{99}){99}){99}`.
+    /// The limit on instructions. Nested repetition counts multiply, as in `((a{99}){99}){99}`.
     private static final int MAX_SIZE = 100_000;
 
-    /// An instruction; the numbers are those of the instructions that follow.
+    /// An NFA instruction. Its integer components are the indexes of its successors.
     sealed interface Step {
 
-        /// Takes one character of the set.
+        /// Consumes one character of the set.
         record Take(CharSet set, int next) implements Step {}
 
         record Fork(int first, int second) implements Step {}
@@ -61,7 +61,8 @@ final class NfaProgram {
         return isBackward;
     }
 
-    /// Whether a step depends on more than the characters next to it.
+    /// Returns true if the program has a lookahead or lookbehind, so that a step depends on more
+    /// than the adjacent characters.
     boolean hasLookarounds() {
         return hasLookarounds;
     }
@@ -106,7 +107,8 @@ final class NfaProgram {
         int entry = next;
         int copies = repeat.min();
         if (repeat.max() == RegexNode.UNLIMITED) {
-            // The fork is made first, to be led back to; then it learns where the part begins.
+            // Add the fork first, so that the body can loop back to it; then point the fork at the
+            // body.
             int fork = add(new Step.Fork(next, next));
             int body = add(repeat.part(), fork);
             building.set(fork, new Step.Fork(body, next));

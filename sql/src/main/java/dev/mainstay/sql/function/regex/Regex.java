@@ -6,14 +6,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A compiled pattern. Any thread.
+/// A compiled regular expression. Thread-safe.
 public final class Regex {
 
     private static final long CACHED_BYTES_MAX = 8 << 20;
 
     private static final BoundedCache<Key, Regex> CACHE = new BoundedCache<>(CACHED_BYTES_MAX);
 
-    /// What automata have grown by since the cache was last emptied.
+    /// The bytes by which the automata have grown since the cache was last cleared.
     private static final AtomicLong GROWN = new AtomicLong();
 
     private record Key(String pattern, RegexOptions options) {}
@@ -26,12 +26,12 @@ public final class Regex {
     /// Tests whether there is any match.
     private final Automaton search;
 
-    /// Goes backwards through the text and finds where matches begin.
+    /// Scans the text backwards to find where matches begin.
     private final Automaton starts;
 
     private final Automaton ends;
 
-    /// Made when a match is first taken apart.
+    /// Finds the groups of a match. Built on first use.
     private volatile @Nullable SubExpression piece;
 
     private Regex(String pattern, RegexOptions options) {
@@ -57,7 +57,8 @@ public final class Regex {
         return known;
     }
 
-    /// A thread with a small stack may end before the limit of [RegexParser] is reached.
+    /// Compiles a pattern. A thread with a small stack may overflow before the depth limit of
+    /// [RegexParser] is reached.
     private static Regex compile(String pattern, RegexOptions options) {
         try {
             return new Regex(pattern, options);
@@ -96,7 +97,7 @@ public final class Regex {
         return new Matches(text);
     }
 
-    /// The matches in one text, found one after the other. One thread.
+    /// Iterates over the matches in one text. Not thread-safe.
     final class Matches {
 
         private final CodePoints text;
@@ -117,7 +118,8 @@ public final class Regex {
             return end;
         }
 
-        /// Goes to the first match that begins at `from` or later.
+        /// Advances to the first match that begins at `from` or later. Returns false if there is
+        /// none.
         boolean find(int from) {
             boolean isShorter = re.preference() == RegexNode.Preference.SHORTER;
             for (int at = possibleStarts.nextSetBit(from);
@@ -162,7 +164,8 @@ public final class Regex {
             return run.places();
         }
 
-        /// What a group matched, 0 being all.
+        /// Returns the text that a group matched, or null if it took no part in the match. Group 0
+        /// is the whole match.
         @Nullable String group(int[] offsets, int number) {
             return offsets[2 * number] < 0
                     ? null
@@ -170,7 +173,8 @@ public final class Regex {
         }
     }
 
-    /// An automaton builds its states while it runs, after the cache has measured it.
+    /// Accounts for new DFA states, and clears the cache when they add up to too much. An automaton
+    /// builds its states while it runs, after the cache has measured it.
     static void grow(long bytes) {
         if (GROWN.addAndGet(bytes) > 2 * CACHED_BYTES_MAX) {
             GROWN.set(0);

@@ -9,7 +9,7 @@ final class RegexEscapes {
     private final String pattern;
     private int at;
 
-    /// @param start the place behind the backslash
+    /// @param start the index after the backslash
     RegexEscapes(String pattern, int start) {
         this.pattern = pattern;
         this.at = start;
@@ -43,7 +43,7 @@ final class RegexEscapes {
         };
     }
 
-    /// An escape that is one character.
+    /// Reads an escape that stands for one character, and returns that character.
     int character() {
         char c = pattern.charAt(at++);
         return switch (c) {

@@ -44,7 +44,7 @@ public final class RegexFunctions {
         return Regex.of(text(pattern), how).matches(text(text));
     }
 
-    /// The first group, if there is one, else the match.
+    /// Returns the text of the first group, or the whole match if the pattern has no groups.
     private static @Nullable String substring(String source, String pattern) {
         var regex = Regex.of(pattern, RegexOptions.DEFAULT);
         var matches = regex.in(new CodePoints(source));

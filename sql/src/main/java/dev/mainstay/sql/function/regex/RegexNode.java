@@ -5,7 +5,7 @@ import java.util.List;
 /// A regular expression as a tree.
 sealed interface RegexNode {
 
-    /// Whether a part prefers the longest or the shortest match.
+    /// A node's preference for the longest or the shortest match.
     enum Preference {
         NONE,
         LONGER,
@@ -21,13 +21,15 @@ sealed interface RegexNode {
     /// Two or more alternatives.
     record Choice(List<RegexNode> branches) implements RegexNode {}
 
-    /// @param max [#UNLIMITED] for no end
+    /// A repetition.
+    ///
+    /// @param max [#UNLIMITED] if there is no upper bound
     record Repeat(RegexNode part, int min, int max, Preference preference) implements RegexNode {}
 
     /// Capturing parentheses, numbered from 1.
     record Group(int number, RegexNode part) implements RegexNode {}
 
-    /// What a group matched before, again. `part` is that group's expression.
+    /// Matches the same text that an earlier group matched. `part` is that group's expression.
     record BackReference(int number, RegexNode part) implements RegexNode {}
 
     /// A zero-width assertion about the position between two characters.
@@ -48,7 +50,7 @@ sealed interface RegexNode {
         WORD_EDGE,
         NO_WORD_EDGE;
 
-        /// @param left,right what is there, a constant of [Side]
+        /// Returns true if the assertion holds between characters of these two kinds.
         boolean isAt(Side left, Side right) {
             boolean isWordLeft = left == Side.WORD;
             boolean isWordRight = right == Side.WORD;
@@ -65,7 +67,7 @@ sealed interface RegexNode {
         }
     }
 
-    /// What stands on one side of a place.
+    /// The kind of character on one side of a position.
     enum Side {
         NOTHING,
         NEWLINE,
@@ -89,8 +91,8 @@ sealed interface RegexNode {
         };
     }
 
-    /// An alternative prefers the longest; a sequence has the preference of its first part that has
-    /// one.
+    /// Returns the node's preference. An alternation prefers the longest match; a sequence takes
+    /// the preference of its first part that has one.
     default Preference preference() {
         return switch (this) {
             case One _, Anchor _, Lookaround _, BackReference _ -> Preference.NONE;
@@ -111,7 +113,7 @@ sealed interface RegexNode {
         };
     }
 
-    /// Whether parts with both preferences are in it.
+    /// Returns true if the node contains both greedy and non-greedy parts.
     default boolean isMixed() {
         return prefers(Preference.LONGER) && prefers(Preference.SHORTER);
     }

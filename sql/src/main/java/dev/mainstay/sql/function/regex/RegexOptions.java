@@ -3,12 +3,12 @@ package dev.mainstay.sql.function.regex;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// How a pattern is read, by the letters of a flags argument or of `(?…)`.
+/// The options of a pattern, set by the letters of a flags argument or of `(?…)`.
 ///
-/// @param dialect a advanced, e extended, b basic, q literal text
-/// @param isExpanded white space and comments mean nothing
-/// @param isDotLimited `.` and `[^…]` do not match a newline
-/// @param hasLines `^` and `$` also match at newlines
+/// @param dialect `a` advanced, `e` extended, `b` basic, `q` literal text
+/// @param isExpanded true if white space and comments are ignored
+/// @param isDotLimited true if `.` and `[^…]` do not match a newline
+/// @param hasLines true if `^` and `$` also match at newlines
 record RegexOptions(
         char dialect,
         boolean isAnyCase,

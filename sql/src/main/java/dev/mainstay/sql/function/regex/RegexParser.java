@@ -13,7 +13,7 @@ final class RegexParser {
 
     private static final int MAX_COUNT = 255;
 
-    /// Deeper ones would end in a stack overflow somewhere.
+    /// The limit on nesting, which prevents a stack overflow.
     private static final int MAX_DEPTH = 500;
 
     private static final RegexNode EMPTY = new RegexNode.Sequence(List.of());
@@ -32,7 +32,7 @@ final class RegexParser {
         this.options = options;
     }
 
-    /// With those that the pattern itself names.
+    /// Returns the options, including those embedded in the pattern.
     RegexOptions options() {
         return options;
     }
@@ -56,7 +56,7 @@ final class RegexParser {
         return all;
     }
 
-    /// `***:`, `***=` and `(?flags)` at the start.
+    /// Reads `***:`, `***=` and `(?flags)` at the start of the pattern.
     private void readDirector() {
         if (pattern.startsWith("***=")) {
             options = options.with('q');
@@ -129,7 +129,7 @@ final class RegexParser {
         while (true) {
             skipBlanks();
             if (at == pattern.length() || sees("|") || sees(")")) {
-                // Extended expressions take a lone ) for itself.
+                // In an extended expression, an unmatched ) is a literal.
                 if (!(isOutside && sees(")") && options.dialect() == 'e')) {
                     return parts.size() == 1 ? parts.getFirst() : new RegexNode.Sequence(parts);
                 }
@@ -138,7 +138,8 @@ final class RegexParser {
         }
     }
 
-    /// White space and comments of expanded patterns; `(?#…)` in all.
+    /// Skips white space and `#` comments in an expanded pattern, and `(?#…)` in an advanced
+    /// pattern.
     private void skipBlanks() {
         while (at < pattern.length()) {
             if (options.isExpanded() && Ascii.isSpace(pattern.charAt(at))) {
@@ -267,7 +268,7 @@ final class RegexParser {
         return new RegexNode.Group(number, part);
     }
 
-    /// Parentheses in there capture nothing.
+    /// Reads the body of a lookahead or lookbehind, in which parentheses do not capture.
     private RegexNode lookaroundBody() {
         lookDepth++;
         var part = closed(alternatives(false));
@@ -327,8 +328,8 @@ final class RegexParser {
         return character(c);
     }
 
-    /// One digit always refers back; more only if there are so many groups, else they are an octal
-    /// code.
+    /// Reads a back reference. Several digits are an octal code instead if the pattern has fewer
+    /// groups so far than their value.
     private RegexNode backReference() {
         int end = at;
         int number = 0;

@@ -7,7 +7,9 @@ final class RegexReplacement {
 
     private RegexReplacement() {}
 
-    /// @param start the first place to look at, from 0
+    /// Replaces one match or all matches.
+    ///
+    /// @param start the position at which the search begins, from 0
     /// @param which the number of the match to replace, from 1; 0 for all
     static String replace(String source, Regex regex, String with, int start, int which) {
         var text = new CodePoints(source);

@@ -12,7 +12,7 @@ final class SimilarTo {
 
     private SimilarTo() {}
 
-    /// @param escape null is a backslash, an empty one none
+    /// @param escape the escape character; null means a backslash, and an empty string means none
     static String translate(String pattern, @Nullable String escape) {
         int mark = escape == null ? '\\' : escape.isEmpty() ? NO_ESCAPE : escape.codePointAt(0);
         if (escape != null && escape.codePointCount(0, escape.length()) > 1) {

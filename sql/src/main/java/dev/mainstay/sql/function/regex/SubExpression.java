@@ -13,13 +13,13 @@ sealed interface SubExpression {
     /// Dissects a span and sets the groups of `run`. Returns false if that is impossible.
     boolean split(Run run, int start, int end);
 
-    /// The numbers of the groups inside.
+    /// Returns the numbers of the groups in this part.
     List<Integer> groups();
 
-    /// One match: its text, and for each group where it began and ended, or -1.
+    /// The state of dissecting one match: the text, and the start and end of each group, or -1.
     final class Run {
 
-        /// Far more than a pattern without back references needs.
+        /// The limit on steps, far above what a pattern without back references needs.
         private static final int MAX_STEPS = 5_000_000;
 
         private final CodePoints text;
@@ -54,7 +54,7 @@ sealed interface SubExpression {
         }
     }
 
-    /// Has no groups.
+    /// A part without groups, which needs no dissection.
     record Plain() implements SubExpression {
 
         @Override
@@ -106,10 +106,10 @@ sealed interface SubExpression {
         }
     }
 
-    /// Two parts: the first takes as much, or as little, as the second allows.
+    /// A concatenation of two parts. The first matches as much, or as little, as the second allows.
     ///
-    /// @param left where the first may end
-    /// @param right where the second may begin, seen from its end
+    /// @param left finds where the first part may end
+    /// @param right finds, from the end, where the second part may begin
     record Pair(
             SubExpression first,
             SubExpression second,
@@ -139,7 +139,7 @@ sealed interface SubExpression {
         }
     }
 
-    /// The first alternative that matches the whole stretch.
+    /// An alternation, which takes the first branch that matches the whole span.
     record Choice(List<SubExpression> branches, List<Automaton> automata, List<Integer> groups)
             implements SubExpression {
 
@@ -185,8 +185,8 @@ sealed interface SubExpression {
                     : split(run, start, end, 0, new HashSet<>());
         }
 
-        /// Without back references only the last time matters, and each one before can be chosen
-        /// for good.
+        /// Dissects only the last iteration. Without back references, the earlier iterations can be
+        /// chosen without backtracking.
         private boolean splitLast(Run run, int start, int end) {
             var possible = rest.ends(run.text, end, start);
             int at = start;

@@ -4,8 +4,8 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.function.regex.RegexNode.Preference;
 import java.util.List;
 
-/// Makes [SubExpression]s of an expression. Neighbours without groups stay together as one piece,
-/// as long as they prefer the same: PostgreSQL decides on them as a whole too.
+/// Builds the [SubExpression]s of an expression. Adjacent parts without groups stay one piece while
+/// they have the same preference, because PostgreSQL also treats them as a whole.
 record SubExpressionBuilder(boolean isAnyCase) {
 
     private static final SubExpression PLAIN = new SubExpression.Plain();
@@ -82,7 +82,7 @@ record SubExpressionBuilder(boolean isAnyCase) {
             return piece;
         }
         if (repeat.min() > 0 && isCertain) {
-            // Only the last time matters, so all others are one piece.
+            // Only the last iteration sets the groups, so all earlier iterations form one piece.
             int max = repeat.max() == RegexNode.UNLIMITED ? RegexNode.UNLIMITED : repeat.max() - 1;
             var others = new RegexNode.Repeat(part, repeat.min() - 1, max, repeat.preference());
             return pair(others, PLAIN, part, piece);

@@ -5,7 +5,7 @@ import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.service.AdvisoryLocks;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_advisory_lock` and its relatives: each with one 8-byte number or two 4-byte ones.
+/// `pg_advisory_lock` and its relatives. A lock's key is one int8 or two int4 values.
 public final class LockFunctions {
 
     private LockFunctions() {}

@@ -108,7 +108,7 @@ public final class SessionFunctions {
         return call.env().session().channels();
     }
 
-    /// An argument of a strict function.
+    /// Returns an argument of a strict function, which cannot be null.
     private static Object of(@Nullable Object argument) {
         if (argument == null) {
             throw new IllegalArgumentException("null");

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Bit strings: parts, logic, shifts, numbers as bits.
+/// Functions of bit strings: substrings, bitwise operators, shifts, and casts from and to integers.
 public final class BitFunctions {
 
     private BitFunctions() {}
@@ -54,7 +54,7 @@ public final class BitFunctions {
             int next = at + 1 < value.bytes().length ? value.bytes()[at + 1] & 0xFF : 0;
             bytes[i] = (byte) ((value.bytes()[at] << shift) | (next >> (8 - shift)));
         }
-        // Clears what lies behind the end.
+        // Resizing clears the unused bits of the last byte.
         return new BitString(bytes.length * 8, bytes).resize(length);
     }
 
@@ -120,7 +120,7 @@ public final class BitFunctions {
         return new BitString(bytes.length * 8, bytes).resize(value.length());
     }
 
-    /// To the left; the length stays.
+    /// Shifts left, or right if `by` is negative, and keeps the length.
     private static BitString shift(BitString value, long by) {
         int length = value.length();
         int count = (int) Math.min(Math.abs(by), length);

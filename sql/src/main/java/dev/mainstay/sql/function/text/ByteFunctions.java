@@ -11,7 +11,7 @@ import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.ValueLimit;
 import java.util.Arrays;
 
-/// Lengths, parts and single bits of bytea.
+/// Functions of bytea: lengths, substrings and access to single bits.
 public final class ByteFunctions {
 
     private ByteFunctions() {}
@@ -122,7 +122,8 @@ public final class ByteFunctions {
         return Bytes.wrap(copy);
     }
 
-    /// Bits count from the lowest of each byte, unlike those of bit strings.
+    /// Returns one bit. Bits are numbered from the least significant bit of each byte, unlike in
+    /// bit strings.
     private static int getBit(Bytes value, long index) {
         check(index, value.length() * 8L);
         return value.bytes()[(int) (index >> 3)] >> (index & 7) & 1;

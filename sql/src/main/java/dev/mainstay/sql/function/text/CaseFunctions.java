@@ -5,7 +5,7 @@ import static dev.mainstay.sql.function.StrictArguments.text;
 import dev.mainstay.sql.function.Builtins;
 import java.util.function.IntUnaryOperator;
 
-/// Upper and lower case, character by character: `ß` stays, as it does in PostgreSQL.
+/// Converts case character by character, so `ß` is unchanged, as in PostgreSQL.
 public final class CaseFunctions {
 
     private CaseFunctions() {}

@@ -19,10 +19,10 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Texts in other encodings than UTF-8, which is the database's.
+/// Converts text between UTF-8, which is the database encoding, and other encodings.
 public final class Charsets {
 
-    /// Java's names by PostgreSQL's, letters and digits only.
+    /// Maps PostgreSQL's encoding names, reduced to letters and digits, to Java's.
     private static final Map<String, String> NAMES =
             Map.ofEntries(
                     Map.entry("utf8", "UTF-8"),
@@ -64,7 +64,7 @@ public final class Charsets {
         return Texts.length(decode(value, encoding, ""));
     }
 
-    /// The charset that PostgreSQL calls so, or null.
+    /// Returns the charset for a PostgreSQL encoding name, or null if it is unknown.
     public static @Nullable Charset find(String name) {
         var key = new StringBuilder();
         for (char c : name.toLowerCase(Locale.ROOT).toCharArray()) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Functions that join values into one text, and that split a text.
 public final class ConcatFunctions {
 
-    /// What a short text costs in a list, at least.
+    /// The minimum memory, in bytes, that a string takes in a list.
     private static final int ELEMENT = 56;
 
     private ConcatFunctions() {}
@@ -43,7 +43,8 @@ public final class ConcatFunctions {
         return call.toText(call.argumentType(argument), Objects.requireNonNull(value));
     }
 
-    /// Arguments from `first` on; nulls are left out. A sole array comes from VARIADIC.
+    /// Joins the arguments from index `first` on, skipping nulls. In a VARIADIC call, joins the
+    /// array's elements instead.
     private static @Nullable String join(
             CallSite call, String separator, @Nullable Object[] values, int first) {
         if (call.isVariadic()) {
@@ -91,7 +92,8 @@ public final class ConcatFunctions {
                 : PgArray.of(Types.get(Oids.TEXT), split(arguments).toArray());
     }
 
-    /// A null delimiter splits into characters; fields equal to the third argument are NULL.
+    /// Splits a text at a delimiter, or into characters if the delimiter is null. Fields equal to
+    /// the third argument become NULL.
     private static List<@Nullable Object> split(@Nullable Object[] arguments) {
         var text = (String) arguments[0];
         var parts = new CheckedList<@Nullable Object>();

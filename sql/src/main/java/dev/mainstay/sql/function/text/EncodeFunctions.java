@@ -18,7 +18,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
 
-/// bytea as text and back, and digests.
+/// `encode`, `decode` and the digest functions.
 public final class EncodeFunctions {
 
     private static final int LINE = 76;
@@ -63,7 +63,8 @@ public final class EncodeFunctions {
         return TextErrors.invalid("unrecognized encoding: \"" + encoding + "\"");
     }
 
-    /// Unlike bytea's output it leaves control characters as they are.
+    /// Encodes in the `escape` format. Unlike bytea's output function, it leaves control characters
+    /// unescaped.
     private static String escape(byte[] bytes) {
         var text = new StringBuilder(bytes.length);
         for (byte b : bytes) {
@@ -88,7 +89,7 @@ public final class EncodeFunctions {
         };
     }
 
-    /// `\x` has no meaning of its own here.
+    /// Decodes the `escape` format, in which a leading `\x` is an error and does not select hex.
     private static Object decodeEscapes(String text) {
         var codec = Types.get(Oids.BYTEA).codec();
         return text.startsWith("\\x")

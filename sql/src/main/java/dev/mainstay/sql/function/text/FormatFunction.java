@@ -15,7 +15,7 @@ import dev.mainstay.sql.type.Texts;
 import dev.mainstay.sql.type.Types;
 import org.jspecify.annotations.Nullable;
 
-/// `format('%1$-10s', …)`: one run over one format string.
+/// Implements `format('%1$-10s', …)`. Each call needs a new instance.
 public final class FormatFunction {
 
     private static final String HINT = "For a single \"%\" use \"%%\".";
@@ -23,7 +23,7 @@ public final class FormatFunction {
     private final CallSite call;
     private final String format;
 
-    /// The arguments behind the format, from 1.
+    /// The function's arguments; those for the format string start at index 1.
     private final @Nullable Object[] values;
 
     private final StringBuilder result = new StringBuilder();
@@ -90,7 +90,8 @@ public final class FormatFunction {
         return format.charAt(at);
     }
 
-    /// `[position$][-][width]type`, where the width may be `*` or `*position$`.
+    /// Processes one specifier, `[position$][-][width]type`, where the width may be `*` or
+    /// `*position$`.
     private void convert() {
         int argument = -1;
         int width = 0;
@@ -131,7 +132,7 @@ public final class FormatFunction {
         append(text(type, next(argument)), width, isLeft);
     }
 
-    /// -1 if there is none here.
+    /// Reads a number, or returns -1 if no digit follows.
     private int number() {
         int start = at;
         long value = 0;
@@ -177,7 +178,8 @@ public final class FormatFunction {
         return Types.get(Oids.INT4).codec().parse(text, -1, Formats.DEFAULT);
     }
 
-    /// Without a position of its own: the one behind the last.
+    /// Returns the index of the argument to use. A negative `argument` means the argument after the
+    /// last one used.
     private int next(int argument) {
         lastArgument = argument < 0 ? lastArgument + 1 : argument;
         if (lastArgument >= values.length) {

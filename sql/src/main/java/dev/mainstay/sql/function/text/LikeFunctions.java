@@ -9,7 +9,8 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Bytes;
 import java.nio.charset.StandardCharsets;
 
-/// LIKE and ILIKE: `_` is one character, `%` any number, `\` takes the next one as it is.
+/// LIKE and ILIKE: `_` matches one character, `%` any number of characters, and `\` escapes the
+/// next character.
 public final class LikeFunctions {
 
     private LikeFunctions() {}
@@ -32,7 +33,7 @@ public final class LikeFunctions {
                                                 .getBytes(StandardCharsets.ISO_8859_1)));
     }
 
-    /// Each byte as one character.
+    /// Maps each byte to one character, so that bytea can be matched as text.
     private static String latin(Bytes value) {
         return new String(value.bytes(), StandardCharsets.ISO_8859_1);
     }
@@ -85,7 +86,7 @@ public final class LikeFunctions {
         return p == pattern.length();
     }
 
-    /// The next place at which what follows the last `%` may begin, or -1.
+    /// Returns the next index at which the pattern after the last `%` could match, or -1.
     private static int retry(String text, int last, String pattern, int p) {
         char wanted = p < pattern.length() ? pattern.charAt(p) : '_';
         return wanted == '_' || wanted == '%' || wanted == '\\'
@@ -101,7 +102,8 @@ public final class LikeFunctions {
         }
     }
 
-    /// The same pattern for the escape character `\`; an empty `escape` is none.
+    /// Rewrites a pattern to use `\` as its escape character. An empty `escape` means that the
+    /// pattern has no escape character.
     private static String withBackslash(String pattern, String escape) {
         if (escape.equals("\\")) {
             return pattern;

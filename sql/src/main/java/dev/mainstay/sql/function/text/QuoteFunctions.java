@@ -25,7 +25,8 @@ public final class QuoteFunctions {
         return call.toText(call.argumentType(0), Objects.requireNonNull(value));
     }
 
-    /// With backslashes it is an escape string, which reads the same under every setting.
+    /// Quotes a string literal. Text with backslashes becomes `E'…'`, which does not depend on
+    /// `standard_conforming_strings`.
     public static String literal(String text) {
         var quoted = text.replace("'", "''");
         return quoted.indexOf('\\') < 0

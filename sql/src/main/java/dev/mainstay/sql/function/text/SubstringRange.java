@@ -3,8 +3,8 @@ package dev.mainstay.sql.function.text;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// The part that SUBSTRING takes, from `start` to `end`, both counted from 0 and within the length.
-/// What lies before the first place shortens it.
+/// The range that SUBSTRING selects. `start` and `end` count from 0 and are clamped to the length.
+/// A start before the first position shortens the range.
 record SubstringRange(int start, int end) {
 
     static SubstringRange of(int from, int count, int length) {
@@ -23,7 +23,7 @@ record SubstringRange(int start, int end) {
         return new SubstringRange(first, Math.clamp(end, first, length));
     }
 
-    /// What OVERLAY replaces: it must begin at 1 or later.
+    /// Returns the range that OVERLAY replaces. `from` must be at least 1.
     static SubstringRange ofOverlay(int from, int count, int length) {
         if (from <= 0) {
             throw TextErrors.negativeLength();

@@ -11,7 +11,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Texts;
 import dev.mainstay.sql.type.Types;
 
-/// Casts between the string types, and to their lengths.
+/// Casts between the string types, and length coercions.
 public final class TextCasts {
 
     private TextCasts() {}
@@ -42,7 +42,7 @@ public final class TextCasts {
         return Types.get(Oids.INTERNAL_CHAR).codec().parse(text, -1, Formats.DEFAULT);
     }
 
-    /// The name is cut where both would be too long.
+    /// Appends `_number` to a name, truncating the name so that the result fits an identifier.
     private static String withNumber(String name, long number) {
         var suffix = "_" + number;
         return Texts.clip(name, Texts.NAME_BYTES - suffix.length()) + suffix;

@@ -7,7 +7,7 @@ import dev.mainstay.sql.type.ValueLimit;
 /// The errors of the text functions.
 final class TextErrors {
 
-    /// PostgreSQL's limit of one value.
+    /// PostgreSQL's limit on the size of one value.
     private static final long MAX_BYTES = 0x3FFF_FFFF;
 
     private TextErrors() {}

@@ -9,7 +9,7 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Texts;
 import dev.mainstay.sql.type.ValueLimit;
 
-/// Lengths, parts and repetitions of text.
+/// Functions of text: lengths, substrings and repetition.
 public final class TextFunctions {
 
     private TextFunctions() {}
@@ -70,7 +70,7 @@ public final class TextFunctions {
                 .many("split_part", (_, a) -> splitPart(text(a[0]), text(a[1]), int4(a[2])));
     }
 
-    /// By places in characters.
+    /// Returns a substring, with `start` and `end` counted in code points.
     static String slice(String text, int start, int end) {
         int from = text.offsetByCodePoints(0, start);
         return text.substring(from, text.offsetByCodePoints(from, end - start));
@@ -92,7 +92,7 @@ public final class TextFunctions {
         return slice(text, 0, slice.start()) + by + slice(text, slice.end(), length);
     }
 
-    /// A negative count leaves out so many at the other end.
+    /// Returns the first `count` characters, or all but the last `-count` if `count` is negative.
     private static String left(String text, int count) {
         int length = Texts.length(text);
         return slice(text, 0, count < 0 ? Math.max(length + count, 0) : Math.min(count, length));
@@ -104,7 +104,7 @@ public final class TextFunctions {
         return slice(text, Math.clamp(start, 0, length), length);
     }
 
-    /// In characters from 1; 0 if it is not there.
+    /// Returns the position of `part` in characters, counted from 1, or 0 if it is not found.
     private static int position(String text, String part) {
         int at = text.indexOf(part);
         return at < 0 ? 0 : text.codePointCount(0, at) + 1;
@@ -173,7 +173,7 @@ public final class TextFunctions {
         return Character.toString(code);
     }
 
-    /// Field `number`, from 1; a negative one counts from the end.
+    /// Returns field `number`, counted from 1. A negative number counts from the end.
     private static String splitPart(String text, String delimiter, int number) {
         if (number == 0) {
             throw TextErrors.invalid("field position must not be zero");

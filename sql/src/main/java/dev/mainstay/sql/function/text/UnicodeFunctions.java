@@ -34,15 +34,15 @@ public final class UnicodeFunctions {
         };
     }
 
-    /// A backslash and four digits, or `+` and six, `u` and four, `U` and eight; two backslashes
-    /// are one.
+    /// Decodes the escapes of `unistr`. A backslash is followed by four hex digits, by `+` and six,
+    /// by `u` and four, or by `U` and eight. Two backslashes stand for one.
     private static final class Escapes {
 
         private final String text;
         private final StringBuilder result = new StringBuilder();
         private int at;
 
-        /// The first half of a pair whose second must follow, or 0.
+        /// A high surrogate that still awaits its low surrogate, or 0.
         private int high;
 
         Escapes(String text) {

@@ -1,5 +1,5 @@
-/// Functions over text, bytea and bit strings: parts, cases, padding, quoting, formats, encodings,
-/// digests, LIKE.
+/// Functions over text, bytea and bit strings: substrings, case, padding, quoting, `format`,
+/// encodings, digests and LIKE.
 @NullMarked
 package dev.mainstay.sql.function.text;
 

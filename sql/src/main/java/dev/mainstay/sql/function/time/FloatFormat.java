@@ -4,7 +4,8 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 
-/// Floating-point numbers as C's `%g` writes them but for the special ones, for error messages.
+/// Formats floating-point numbers for error messages, like C's `%g` except for NaN and the
+/// infinities.
 final class FloatFormat {
 
     private static final int DIGITS = 6;

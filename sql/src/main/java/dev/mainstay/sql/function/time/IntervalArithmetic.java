@@ -74,7 +74,8 @@ public final class IntervalArithmetic {
         return scale(a.months() / divisor, a.days() / divisor, a.micros() / divisor);
     }
 
-    /// Parts of months become days, parts of days become time.
+    /// Builds an interval from fractional fields. Fractions of months spill into days, and
+    /// fractions of days into the time.
     private static Interval scale(double exactMonths, double exactDays, double time) {
         int months = narrow(exactMonths);
         int days = narrow(exactDays);
@@ -92,7 +93,7 @@ public final class IntervalArithmetic {
         return new Interval(months, days, (long) micros);
     }
 
-    /// To microseconds, so that whole numbers become whole again.
+    /// Rounds to six decimal places, so that floating-point error does not spoil a whole number.
     private static double round(double value) {
         return Math.rint(value * 1_000_000) / 1_000_000;
     }
@@ -103,7 +104,7 @@ public final class IntervalArithmetic {
                 a.months(), narrow(a.days() + wholeDays), a.micros() - wholeDays * Timestamps.DAY);
     }
 
-    /// Gives days and time the same sign.
+    /// Builds an interval, borrowing one day if the days and the time have different signs.
     private static Interval alignTime(int months, int days, long micros) {
         if (days > 0 && micros < 0) {
             return new Interval(months, days - 1, micros + Timestamps.DAY);
@@ -144,7 +145,7 @@ public final class IntervalArithmetic {
         return alignTime(months, days, micros);
     }
 
-    /// The difference field by field, as a person counts: years and months by the calendar.
+    /// Implements `age`: subtracts field by field, so that years and months follow the calendar.
     static Interval age(long a, long b) {
         if (a == Timestamps.MINUS_INFINITY || b == Timestamps.MINUS_INFINITY) {
             throw Timestamps.outOfRange();

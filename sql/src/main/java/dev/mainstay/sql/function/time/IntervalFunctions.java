@@ -12,7 +12,7 @@ import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.time.IntervalFields;
 import dev.mainstay.sql.type.time.Timestamps;
 
-/// Operators and functions of intervals alone, and `age`.
+/// The operators and functions that take only intervals, and `age`.
 final class IntervalFunctions {
 
     private IntervalFunctions() {}

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// one may be null, and the later one is exclusive.
 final class OverlapsFunctions {
 
-    /// A start and a length make an end.
+    /// Computes the end of a period from its start and its length.
     private interface End {
         Object of(CallSite call, Object start, Object length);
     }
@@ -40,7 +40,10 @@ final class OverlapsFunctions {
         builtins.many(name, (_, a) -> overlap(codec, a[0], a[1], a[2], a[3]));
     }
 
-    /// @param oids with two lengths, with the second one a length, with the first one
+    /// Registers the forms of OVERLAPS that take a length instead of an end.
+    ///
+    /// @param oids the functions in which both periods, only the second, and only the first have a
+    ///   length
     private static void withLengths(Builtins builtins, int[] oids, Codec codec, End end) {
         for (int i = 0; i < oids.length; i++) {
             boolean isFirstLength = i != 1;
@@ -87,7 +90,7 @@ final class OverlapsFunctions {
         return (to1 == null || to2 == null) ? null : false;
     }
 
-    /// The known one if the other is null.
+    /// Returns the earlier value, or the non-null value if the other is null.
     private static @Nullable Object earlier(Codec codec, @Nullable Object a, @Nullable Object b) {
         if (a == null || b == null) {
             return a == null ? b : a;

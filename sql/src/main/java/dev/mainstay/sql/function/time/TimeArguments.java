@@ -7,7 +7,8 @@ import dev.mainstay.sql.type.Zone;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Arguments of strict functions by their Java types, and the session's zone.
+/// Casts the arguments of strict functions to their Java types, and returns the session's time
+/// zone.
 final class TimeArguments {
 
     private TimeArguments() {}
@@ -16,7 +17,7 @@ final class TimeArguments {
         return (int) Objects.requireNonNull(value);
     }
 
-    /// A time or a timestamp.
+    /// Returns a time or timestamp argument as microseconds.
     static long micros(@Nullable Object value) {
         return (long) Objects.requireNonNull(value);
     }

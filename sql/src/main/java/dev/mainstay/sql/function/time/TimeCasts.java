@@ -70,7 +70,7 @@ final class TimeCasts {
                 .one(
                         "time_timetz",
                         (call, a) -> {
-                            // The offset is that of this time today.
+                            // Use the zone's offset at this time on today's date.
                             long today =
                                     Timestamps.toDate(Timestamps.toLocal(now(call), zone(call)));
                             long local = today * Timestamps.DAY + micros(a);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Comparison operators, those between different types included.
 final class TimeComparisons {
 
-    /// As `Comparator`, but the session's time zone may matter.
+    /// A comparator that may depend on the session's time zone.
     private interface Order {
         int compare(CallSite call, @Nullable Object a, @Nullable Object b);
     }
@@ -70,7 +70,7 @@ final class TimeComparisons {
                 .two(left + "_cmp_" + right, order::compare);
     }
 
-    /// Dates have a wider range than timestamps.
+    /// Compares a date with a timestamp. The date may lie beyond the range of timestamps.
     private static int compare(int date, long timestamp, @Nullable Zone zone) {
         if (Timestamps.isFiniteDate(date) && !Timestamps.hasTimestamp(date)) {
             return timestamp == Timestamps.INFINITY ? -1 : 1;

@@ -70,7 +70,7 @@ final class TimeConstructors {
         return new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, message);
     }
 
-    /// Days since 2000-01-01. A negative year is one before Christ.
+    /// Returns the date as days since 2000-01-01. A negative year means BC.
     private static long date(int year, int month, int day) {
         int counted = year < 0 ? year + 1 : year;
         boolean isDate =

@@ -91,7 +91,8 @@ final class TimeFields {
                 : Numeric.of(calendarField(unit, parts));
     }
 
-    /// For an infinite input, monotonic fields are infinite and cyclic fields are null.
+    /// Returns a field of an infinite value: infinity for a monotonic field, null for a cyclic
+    /// field.
     private static @Nullable Numeric infinite(Unit unit, boolean isPositive) {
         return switch (unit) {
             case YEAR, DECADE, CENTURY, MILLENNIUM, JULIAN, ISO_YEAR, EPOCH ->
@@ -228,7 +229,8 @@ final class TimeFields {
         };
     }
 
-    /// A year has 365.25 days here, so the days are counted in quarters.
+    /// Returns the interval in seconds. A year counts as 365.25 days, so the days are summed in
+    /// quarters.
     private static Numeric epoch(Interval value) {
         long quarterDays =
                 QUARTER_YEAR_DAYS * (value.months() / 12)

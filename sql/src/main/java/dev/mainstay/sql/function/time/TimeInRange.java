@@ -70,7 +70,7 @@ final class TimeInRange {
         return bool(a[4]) ? order <= 0 : order >= 0;
     }
 
-    /// Does not wrap around at midnight.
+    /// Implements `in_range` for time. The limit does not wrap around at midnight.
     private static boolean isTimeWithin(@Nullable Object[] a) {
         long limit = saturated(micros(a[1]), offset(a).micros());
         return bool(a[4]) ? micros(a[0]) <= limit : micros(a[0]) >= limit;

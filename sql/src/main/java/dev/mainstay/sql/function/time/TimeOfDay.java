@@ -6,7 +6,7 @@ import dev.mainstay.sql.type.time.DateTimeParts;
 import dev.mainstay.sql.type.time.Timestamps;
 import java.util.Locale;
 
-/// What `timeofday` writes, as `Wed Feb 26 10:09:08.123456 2020 CET`.
+/// Formats the result of `timeofday`, such as `Wed Feb 26 10:09:08.123456 2020 CET`.
 final class TimeOfDay {
 
     private static final String DAYS = "SunMonTueWedThuFriSat";

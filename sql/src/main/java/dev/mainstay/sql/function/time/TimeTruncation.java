@@ -93,7 +93,8 @@ final class TimeTruncation {
         return Timestamps.at((long) parts.julianDay() - Julian.EPOCH, 0);
     }
 
-    /// The first century began in the year 1, the first decade of our era with 1 BC.
+    /// Returns the first year of the decade, century or millennium. Centuries and millennia count
+    /// from the year 1, decades from 1 BC.
     private static int firstYear(Unit unit, int year) {
         return switch (unit) {
             case DECADE -> Math.floorDiv(year, 10) * 10;

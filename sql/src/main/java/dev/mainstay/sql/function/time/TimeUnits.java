@@ -32,7 +32,7 @@ final class TimeUnits {
         return unit;
     }
 
-    /// For truncation, which knows fewer words.
+    /// Resolves a unit for `date_trunc`, which accepts fewer units than `extract`.
     static Unit ofInterval(String name, String type) {
         var unit = DateTimeKeywords.intervalUnit(name.toLowerCase(Locale.ROOT));
         if (unit == Unit.NONE) {

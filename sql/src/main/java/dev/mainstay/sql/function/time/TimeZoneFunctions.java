@@ -77,14 +77,16 @@ final class TimeZoneFunctions {
         return zone;
     }
 
-    /// As [#named], but an abbreviation stands for all of the zone that uses it.
+    /// Resolves a zone like [#named], but an abbreviation that is defined by a zone stands for that
+    /// whole zone.
     static Zone whole(String name) {
         var abbreviation = Abbreviations.find(name.toLowerCase(Locale.ROOT));
         var zone = abbreviation == null ? null : abbreviation.zone();
         return zone == null ? named(name) : zone;
     }
 
-    /// The offset that an abbreviation had; for one second only, since it is not looked up further.
+    /// Returns the abbreviation's offset at the given time. The span covers only that second,
+    /// because its real extent is not looked up.
     private static Zone.Span meant(Abbreviations.Abbreviation abbreviation, long at) {
         var span = abbreviation.at(at);
         return new Zone.Span(at, at + 1, span.offset(), span.isDst(), span.abbreviation());
@@ -100,7 +102,8 @@ final class TimeZoneFunctions {
         return Zone.fixed("", (int) (offset.micros() / Timestamps.SECOND), "");
     }
 
-    /// An infinite timestamp needs no zone, so that a wrong one does no harm.
+    /// Converts UTC to local time. The zone is not resolved for an infinite timestamp, so an
+    /// invalid zone is then no error.
     private static long toLocal(long timestamp, Supplier<Zone> zone) {
         return Timestamps.isFinite(timestamp)
                 ? checked(Timestamps.toLocal(timestamp, zone.get()))

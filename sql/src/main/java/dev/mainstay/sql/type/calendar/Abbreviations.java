@@ -14,8 +14,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Time zone abbreviations that input may contain: PostgreSQL's default set. Some stand for an
-/// offset, some for whatever the zone that uses them meant at the time.
+/// The time zone abbreviations that input may contain, which are PostgreSQL's default set. An
+/// abbreviation stands either for a fixed offset, or for the offset that it had in a given zone at
+/// the time.
 public final class Abbreviations {
 
     private static final int LETTERS = 10;
@@ -28,7 +29,7 @@ public final class Abbreviations {
     /// @param offset in seconds east of UTC, unless there is a zone
     public record Abbreviation(String name, int offset, boolean isDst, @Nullable String zoneName) {
 
-        /// The zone of an abbreviation whose offset has changed in the course of time.
+        /// Returns the zone that defines this abbreviation, or null if its offset is fixed.
         public @Nullable Zone zone() {
             return zoneName == null ? null : Zones.find(zoneName);
         }
@@ -44,13 +45,15 @@ public final class Abbreviations {
             return meaning == null ? zone.at(unixSeconds) : meaning;
         }
 
-        /// The offset in seconds east of UTC that it had at a moment.
+        /// Returns the abbreviation's offset at an instant in seconds east of UTC, or `otherwise`
+        /// if the zone never used it.
         public int offsetAt(Zone zone, long unixSeconds, int otherwise) {
             var meant = meaning(zone, unixSeconds);
             return meant == null ? otherwise : meant.offset();
         }
 
-        /// The last use up to a moment, else the first one after it.
+        /// Returns the zone's last span with this abbreviation up to an instant, else the first
+        /// such span after it, else null.
         public Zone.@Nullable Span meaning(Zone zone, long unixSeconds) {
             var wanted = name.toUpperCase(Locale.ROOT);
             var span = zone.at(unixSeconds);
@@ -61,7 +64,7 @@ public final class Abbreviations {
                 return span;
             }
             span = zone.at(unixSeconds);
-            // Rules for all time to come repeat themselves.
+            // Future rules repeat every year, so a bounded search is enough.
             for (int i = 0; i < 300 && span.to() != Long.MAX_VALUE; i++) {
                 span = zone.at(span.to());
                 if (span.abbreviation().equals(wanted)) {
@@ -72,12 +75,12 @@ public final class Abbreviations {
         }
     }
 
-    /// By its first ten letters in lower case.
+    /// Looks up a lower-case abbreviation by its first ten letters.
     public static @Nullable Abbreviation find(String name) {
         return ALL.get(name.length() <= LETTERS ? name : name.substring(0, LETTERS));
     }
 
-    /// In the order of the alphabet.
+    /// Returns all abbreviations in alphabetical order.
     public static Collection<Abbreviation> all() {
         return ALL.values();
     }

@@ -1,11 +1,11 @@
 package dev.mainstay.sql.type.calendar;
 
-/// A week of ISO 8601: it begins on Monday, and the first of a year has January 4th.
+/// An ISO 8601 week. Weeks begin on Monday, and the first week of a year contains January 4th.
 ///
-/// @param year in which the week counts; 0 is 1 BC
+/// @param year the year that the week belongs to; 0 is 1 BC
 public record IsoWeek(int year, int number) {
 
-    /// The week of a day.
+    /// Returns the week that contains a day.
     public static IsoWeek of(int year, int julianDay) {
         int found = year;
         if (julianDay < firstDay(year)) {
@@ -16,13 +16,13 @@ public record IsoWeek(int year, int number) {
         return new IsoWeek(found, (julianDay - firstDay(found)) / 7 + 1);
     }
 
-    /// The Monday of a year's first week.
+    /// Returns the Julian day of the Monday of a year's first week.
     private static int firstDay(int year) {
         int fourth = Julian.day(year, 1, 4);
         return fourth - Julian.dayOfWeek(fourth - 1);
     }
 
-    /// The Monday of a week.
+    /// Returns the Julian day of a week's Monday.
     public static int monday(int year, int week) {
         return firstDay(year) + (week - 1) * 7;
     }

@@ -14,7 +14,7 @@ final class JdkZoneRules implements Zone.Rules {
     private final long[] starts;
     private final Span[] spans;
 
-    /// @param isPlace whether the time before the first change was a place's own mean time
+    /// @param isPlace true if the zone used local mean time before its first transition
     JdkZoneRules(ZoneRules rules, ZoneAbbreviations abbreviations, boolean isPlace) {
         this.rules = rules;
         this.abbreviations = abbreviations;
@@ -44,7 +44,8 @@ final class JdkZoneRules implements Zone.Rules {
                 : spans[index];
     }
 
-    /// After the last change that is listed, when the yearly rules hold.
+    /// Returns the span for an instant after the last listed transition, where the yearly rules
+    /// apply.
     private Span following(long unixSeconds) {
         var moment = Instant.ofEpochSecond(unixSeconds);
         var next = rules.nextTransition(moment);

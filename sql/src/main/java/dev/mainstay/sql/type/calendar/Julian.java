@@ -32,7 +32,8 @@ public final class Julian {
         return month == 2 && isLeap(year) ? 29 : DAYS[month - 1];
     }
 
-    /// The day's number. A month beyond December counts on; so does a day beyond the month's last.
+    /// Returns the Julian day number. A month beyond December, or a day beyond the end of the
+    /// month, carries over.
     public static int day(int year, int month, int day) {
         int m = month + (month > 2 ? 1 : 13);
         int y = year + (month > 2 ? 4800 : 4799);
@@ -42,7 +43,7 @@ public final class Julian {
         return number + 7834 * m / 256 + day;
     }
 
-    /// The date of a day, packed: see [#year], [#month], [#dayOfMonth].
+    /// Returns the date of a Julian day, packed for [#year], [#month] and [#dayOfMonth].
     public static long date(int number) {
         int julian = number + 32_044;
         int quad = Integer.divideUnsigned(julian, 146_097);
@@ -75,7 +76,7 @@ public final class Julian {
         return year(date(Math.clamp(number, -1_000, Integer.MAX_VALUE - 40_000)));
     }
 
-    /// 0 is Sunday.
+    /// Returns the day of the week, where 0 is Sunday.
     public static int dayOfWeek(int number) {
         return Math.floorMod(number + 1, 7);
     }

@@ -5,8 +5,8 @@ import dev.mainstay.sql.type.Zone.Span;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// A zone that its name describes, as `EST5EDT,M3.2.0,M11.1.0` or `<+02>-2`. Offsets in it count
-/// west of UTC. Summer time without rules follows those of the USA.
+/// A zone given as a POSIX specification, such as `EST5EDT,M3.2.0,M11.1.0` or `<+02>-2`. Its
+/// offsets count west of UTC. Daylight saving time without rules follows the rules of the USA.
 final class PosixZone implements Zone.Rules {
 
     private static final String DEFAULT_RULES = ",M3.2.0,M11.1.0";
@@ -24,13 +24,13 @@ final class PosixZone implements Zone.Rules {
     private Change start = Change.NONE;
     private Change end = Change.NONE;
 
-    /// A yearly moment. `kind` J is a day from 1 without February 29th, N a day from 0, M the
-    /// `week`th `day` of the week of a month.
+    /// A yearly transition. With `kind` J, `day` counts from 1 and skips February 29th; with N it
+    /// counts from 0; with M it is a day of the week in the given `week` of `month`.
     private record Change(char kind, int month, int week, int day, int seconds) {
 
         static final Change NONE = new Change('N', 0, 0, 0, 0);
 
-        /// In local seconds since 1970.
+        /// Returns the time of the transition in `year`, in local seconds since 1970.
         long in(int year) {
             int newYear = Julian.day(year, 1, 1) - Julian.UNIX_EPOCH;
             int days =

@@ -7,7 +7,8 @@ import java.util.List;
 /// number, such as `+03`.
 record ZoneAbbreviations(List<Entry> entries) {
 
-    /// `offset` is called `name` since `from`, until an entry for the same offset follows.
+    /// Says that `offset` is abbreviated as `name` from the time `from` until the next entry for
+    /// the same offset.
     record Entry(int offset, String name, long from) {}
 
     /// Reads `-18000=EST -14400=EDT -14400=EWT@-880218000`.

@@ -44,8 +44,8 @@ public final class Zones {
 
     private Zones() {}
 
-    /// The zone of a name in any case (`Europe/Berlin`), or of a POSIX description (`CET-1CEST`,
-    /// `<+02>-2`); null if it is neither.
+    /// Returns the zone for a name in any case (`Europe/Berlin`) or for a POSIX specification
+    /// (`CET-1CEST`, `<+02>-2`), or null if the text is neither.
     public static @Nullable Zone find(String name) {
         var entry = ENTRIES.get(name.toLowerCase(Locale.ROOT));
         if (entry == null) {
@@ -54,7 +54,7 @@ public final class Zones {
         return FOUND.computeIfAbsent(entry.name, _ -> zone(entry));
     }
 
-    /// The zone of `SET TIME ZONE -7`, by its offset in seconds east of UTC.
+    /// Returns a zone with a fixed offset in seconds east of UTC, as for `SET TIME ZONE -7`.
     public static Zone ofOffset(int secondsEast) {
         int seconds = Math.abs(secondsEast);
         var digits = new StringBuilder().append(two(seconds / 3600));
@@ -69,7 +69,7 @@ public final class Zones {
         return Zone.fixed("<" + east + ">" + west, secondsEast, east);
     }
 
-    /// The names of all zones, in the order of the alphabet.
+    /// Returns the names of all zones in alphabetical order.
     public static Collection<String> names() {
         return ENTRIES.values().stream().map(Entry::name).toList();
     }
@@ -85,7 +85,8 @@ public final class Zones {
         return new Zone(entry.name, new JdkZoneRules(rules, entry.abbreviations, isPlace));
     }
 
-    /// Each line has the names that share their abbreviations, then these.
+    /// Loads `zones.tsv`. Each line lists zone names, then the abbreviations that those zones
+    /// share.
     private static Map<String, Entry> load() {
         var known = new HashMap<String, Entry>();
         var stream = Objects.requireNonNull(Zones.class.getResourceAsStream("zones.tsv"));

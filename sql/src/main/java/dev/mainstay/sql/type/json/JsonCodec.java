@@ -6,7 +6,8 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Texts;
 import java.nio.charset.StandardCharsets;
 
-/// json: the text as it was written. SQL does not compare it; the order here is that of the text.
+/// The codec of `json`, which keeps the text as it was written. SQL cannot compare json; this codec
+/// orders it as text.
 final class JsonCodec implements Codec {
 
     @Override

@@ -23,13 +23,14 @@ public final class JsonErrors {
                 .withDetail("\\u0000 cannot be converted to text.");
     }
 
-    /// 54001, where PostgreSQL's stack would end too.
+    /// Returns error 54001, which PostgreSQL raises when deep nesting exhausts its stack.
     public static SqlException tooDeep() {
         return new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
                 .withHint("The value is nested too deeply.");
     }
 
-    /// The line up to the error, without its beginning if that is long.
+    /// Returns an error's context: the line up to the error, with its beginning cut off if it is
+    /// long.
     static String where(String input, int line, int lineStart, int end, boolean isAtEnd) {
         int from = lineStart;
         int bytes = 0;

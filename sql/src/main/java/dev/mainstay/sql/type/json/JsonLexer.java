@@ -35,7 +35,7 @@ final class JsonLexer {
     private int lineStart;
     private String text = "";
 
-    /// @param isDecoding whether [#text] is wanted, and checked
+    /// @param isDecoding true to decode and validate the escapes of strings for [#text]
     JsonLexer(String input, boolean isDecoding) {
         this.input = input;
         this.isDecoding = isDecoding;
@@ -49,12 +49,12 @@ final class JsonLexer {
         return start;
     }
 
-    /// Where the token before this one ended.
+    /// Returns the index after the previous token.
     int previousEnd() {
         return previousEnd;
     }
 
-    /// The string without quotes and escapes.
+    /// Returns the current string token, unquoted and unescaped.
     String text() {
         return text;
     }
@@ -103,7 +103,8 @@ final class JsonLexer {
         return at < input.length() && input.charAt(at) >= '0' && input.charAt(at) <= '9';
     }
 
-    /// What a word may consist of: wrong ones are shown whole.
+    /// Returns true if the character at `at` can be part of a word. Errors show an invalid word in
+    /// full.
     private boolean isWord(int at) {
         if (at >= input.length()) {
             return false;
@@ -200,7 +201,7 @@ final class JsonLexer {
                 "Character with value 0x%02x must be escaped.".formatted((int) input.charAt(at)));
     }
 
-    /// The rest of a string, from its first escape on.
+    /// Reads the rest of a string, starting at its first escape.
     private Token escaped(int from) {
         var out = decoded == null ? new StringBuilder() : decoded;
         decoded = out;

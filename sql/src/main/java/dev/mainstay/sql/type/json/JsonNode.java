@@ -2,15 +2,15 @@ package dev.mainstay.sql.type.json;
 
 import java.util.List;
 
-/// A json value as it was written: its place in the text, and what it consists of. Keys may repeat.
+/// A json value as it was written: its range in the text, and its children. Keys may repeat.
 ///
-/// @param text a string without quotes and escapes; else empty
-/// @param keys of an object
-/// @param values of an object or an array
+/// @param text a string's value, unquoted and unescaped; empty for other kinds
+/// @param keys the keys of an object
+/// @param values the values of an object or an array
 public record JsonNode(
         Kind kind, int start, int end, String text, List<String> keys, List<JsonNode> values) {
 
-    /// What a value is, by `json_typeof`.
+    /// The type of a value, as `json_typeof` reports it.
     public enum Kind {
         OBJECT("object"),
         ARRAY("array"),

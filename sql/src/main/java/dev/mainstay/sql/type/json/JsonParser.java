@@ -13,12 +13,12 @@ public final class JsonParser<T> {
     /// Deeper nesting is refused, so that nothing that walks a value runs out of stack.
     public static final int DEPTH_MAX = 1000;
 
-    /// Makes values. `start` and `end` are the value's place in the text.
+    /// Builds the parsed values. `start` and `end` are a value's range in the text.
     ///
-    /// @param <T> what a value becomes
+    /// @param <T> the type of the built values
     public interface Builder<T> {
 
-        /// Keys in the order of the text; they may repeat.
+        /// Builds an object. The keys are in the order of the text, and may repeat.
         T object(int start, int end, List<String> keys, List<T> values);
 
         T array(int start, int end, List<T> elements);
@@ -32,7 +32,7 @@ public final class JsonParser<T> {
         T nothing(int start, int end);
     }
 
-    /// What a short value takes, at least.
+    /// The minimum memory that a parsed value takes.
     private static final long VALUE_BYTES = 16;
 
     private final JsonLexer lexer;
@@ -45,7 +45,9 @@ public final class JsonParser<T> {
         this.builder = builder;
     }
 
-    /// @param isDecoding whether strings are wanted without their escapes
+    /// Parses a whole text.
+    ///
+    /// @param isDecoding true to unescape strings
     public static <T> T parse(String input, boolean isDecoding, Builder<T> builder) {
         var parser = new JsonParser<>(input, isDecoding, builder);
         parser.lexer.next();

@@ -8,14 +8,14 @@ public final class JsonWriter {
 
     private static final int INDENT = 4;
 
-    /// Longer texts are measured before they are written.
+    /// The length above which a string's output size is computed before it is written.
     private static final int LONG = 1 << 16;
 
     private static final char[] HEX = "0123456789abcdef".toCharArray();
 
     private JsonWriter() {}
 
-    /// On one line, with a blank after each comma and colon.
+    /// Returns the value on one line, with a blank after each comma and colon.
     public static String write(Json value) {
         var out = new StringBuilder();
         write(out, value);
@@ -47,7 +47,7 @@ public final class JsonWriter {
         }
     }
 
-    /// On many lines, as `jsonb_pretty` does.
+    /// Returns the value as indented lines, like `jsonb_pretty`.
     public static String pretty(Json value) {
         var out = new StringBuilder();
         pretty(out, value, 0);
@@ -83,7 +83,8 @@ public final class JsonWriter {
         out.append('\n').repeat(' ', depth * INDENT);
     }
 
-    /// So that the text need not grow step by step, which takes three times its room.
+    /// Reserves space for a quoted string at once. Growing the buffer in steps would take three
+    /// times the memory.
     private static void reserve(StringBuilder out, String text) {
         long length = out.length() + text.length() + 2L;
         for (int i = 0; i < text.length(); i++) {
@@ -94,7 +95,7 @@ public final class JsonWriter {
         out.ensureCapacity((int) length);
     }
 
-    /// With quotes and escapes.
+    /// Appends a string with JSON's quotes and escapes.
     public static void quote(StringBuilder out, String text) {
         if (text.length() > LONG) {
             reserve(out, text);

@@ -8,7 +8,7 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Json;
 import java.nio.charset.StandardCharsets;
 
-/// jsonb. Its binary form is the text behind a version number.
+/// The codec of `jsonb`. Its binary form is a version number followed by the text.
 final class JsonbCodec implements Codec {
 
     private static final int VERSION = 1;

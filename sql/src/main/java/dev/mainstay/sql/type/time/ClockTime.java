@@ -3,10 +3,10 @@ package dev.mainstay.sql.type.time;
 import static dev.mainstay.sql.type.time.DateReader.digits;
 import static dev.mainstay.sql.type.time.DateReader.integer;
 
-/// A time with colons. The caller checks the hour.
+/// A time written with colons. The caller checks the range of the hour.
 record ClockTime(long hour, int minute, int second, int micros) {
 
-    /// @param isMinuteToSecond whether two fields are minutes and seconds
+    /// @param isMinuteToSecond true if a time of two fields means minutes and seconds
     static ClockTime parse(String text, boolean isMinuteToSecond) {
         int end = digits(text, 0);
         long hour = hour(text, end);

@@ -7,7 +7,7 @@ import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.calendar.Julian;
 
-/// date.
+/// The codec of `date`.
 final class DateCodec implements Codec {
 
     @Override

@@ -32,7 +32,7 @@ final class DateReader {
 
     private static final int LAST_DAY_OF_YEAR = 366;
 
-    /// No part: the day and the year were taken for each other.
+    /// A result of [#part] that is not a field: the number read as the year was really the day.
     private static final int SWAPPED = -1;
 
     final DateTimeParts parts = new DateTimeParts();
@@ -82,7 +82,7 @@ final class DateReader {
         return found;
     }
 
-    /// Runs of digits or of letters; the character after a run is lost.
+    /// Splits the text into runs of digits or of letters. The character after each run is dropped.
     private static String[] pieces(String text) {
         var pieces = new CheckedList<String>(3);
         int at = 0;
@@ -105,7 +105,7 @@ final class DateReader {
         return pieces.toArray(String[]::new);
     }
 
-    /// A number on its own: part of a date, or once that is complete a time without colons.
+    /// Reads a lone number as a date field or, once the date is complete, as a time without colons.
     int number(String text, boolean hasMonthName, int known) {
         int digits = digits(text, 0);
         int value = integer(text, 0, digits);
@@ -144,7 +144,7 @@ final class DateReader {
         return part;
     }
 
-    /// Which part of the date comes next; [#DATE] if there is none left.
+    /// Returns the date field that the next number fills, or [#DATE] if the date is complete.
     private int part(int length, boolean hasMonthName, int known) {
         boolean isYear = length >= 3 || order == DateOrder.YMD;
         return switch (known) {
@@ -170,7 +170,7 @@ final class DateReader {
         }
     }
 
-    /// Digits without separators: `yymmdd`, `yyyymmdd`, `hhmmss` or `hhmm`.
+    /// Reads digits without separators: `yymmdd`, `yyyymmdd`, `hhmmss` or `hhmm`.
     int run(String text, int known) {
         int length = text.indexOf('.');
         if (length >= 0) {
@@ -226,7 +226,7 @@ final class DateReader {
         }
     }
 
-    /// Where the digits from `from` on end.
+    /// Returns the index after the run of digits that starts at `from`.
     static int digits(String text, int from) {
         int at = from;
         while (at < text.length() && isDigit(text.charAt(at))) {
@@ -235,7 +235,7 @@ final class DateReader {
         return at;
     }
 
-    /// The number of digits only; 0 for none.
+    /// Parses a range that holds only digits. An empty range is 0.
     static int integer(String text, int from, int to) {
         long value = 0;
         for (int i = from; i < to; i++) {
@@ -247,7 +247,8 @@ final class DateReader {
         return (int) value;
     }
 
-    /// As C's `atoi`: what does not fit loses its upper half, and other fields decide.
+    /// Parses digits like C's `atoi`: a value that overflows keeps only its low 32 bits, and is no
+    /// error here.
     private static int wrapped(String text, int from, int to) {
         long value = 0;
         for (int i = from; i < to; i++) {
@@ -257,7 +258,8 @@ final class DateReader {
         return (int) value;
     }
 
-    /// The microseconds of the fraction that begins with the point at `at` and ends the text.
+    /// Returns, in microseconds, the fraction that runs from the point at `at` to the end of the
+    /// text.
     static int fraction(String text, int at) {
         return (int) Math.rint(NumberPrefixes.fraction(text, at) * 1_000_000);
     }

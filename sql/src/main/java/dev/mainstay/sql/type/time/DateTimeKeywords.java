@@ -9,11 +9,11 @@ public final class DateTimeKeywords {
 
     private static final int LETTERS = 10;
 
-    /// What a word does.
+    /// The role of a keyword.
     enum Role {
-        /// Stands for a moment: [Unit#NOW] and the like.
+        /// Names an instant, such as [Unit#NOW].
         MOMENT,
-        /// Says what the number beside it is.
+        /// Names the unit of the adjacent number.
         UNIT,
         MONTH,
         DAY_OF_WEEK,
@@ -21,13 +21,13 @@ public final class DateTimeKeywords {
         ERA,
         /// The T before an ISO time.
         TIME_FOLLOWS,
-        /// The DST after a zone.
+        /// `DST` after a time zone.
         SUMMER,
         AGO,
         IGNORED
     }
 
-    /// What a number counts, and words like it.
+    /// The units of numbers, and the special values that keywords name.
     public enum Unit {
         NONE,
         MICROSECOND,
@@ -62,7 +62,9 @@ public final class DateTimeKeywords {
         MINUS_INFINITY
     }
 
-    /// @param number of the month or the day of the week; 1 for PM and BC
+    /// A keyword's meaning.
+    ///
+    /// @param number the month or the day of the week; 1 for PM and BC
     record Word(Role role, Unit unit, int number) {}
 
     private static final Map<String, Word> DATE = new HashMap<>();
@@ -156,7 +158,7 @@ public final class DateTimeKeywords {
         return INTERVAL.get(cut(word));
     }
 
-    /// What `extract` and `date_trunc` may be asked for.
+    /// Returns the unit that `extract` accepts under this name, or NONE.
     public static Unit unit(String name) {
         var word = ofInterval(name);
         if (word == null || word.role != Role.UNIT) {
@@ -167,7 +169,7 @@ public final class DateTimeKeywords {
                 : word.unit;
     }
 
-    /// What `date_trunc` may be asked for.
+    /// Returns the unit that `date_trunc` accepts under this name, or NONE.
     public static Unit intervalUnit(String name) {
         var word = ofInterval(name);
         return word == null || word.role != Role.UNIT ? Unit.NONE : word.unit;

@@ -13,7 +13,7 @@ final class DateTimeParseError extends RuntimeException {
     enum Reason {
         FORMAT,
         FIELD_OVERFLOW,
-        /// The order of day and month may be another.
+        /// The month or day is out of range, perhaps because `DateStyle` has them in another order.
         MONTH_DAY_OVERFLOW,
         INTERVAL_OVERFLOW,
         ZONE_OVERFLOW

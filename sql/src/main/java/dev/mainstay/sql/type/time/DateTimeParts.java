@@ -53,12 +53,12 @@ public final class DateTimeParts {
         return Julian.day(year, month, day);
     }
 
-    /// Microseconds since midnight.
+    /// Returns the microseconds since midnight.
     public long timeOfDay() {
         return ((hour * 60L + minute) * 60 + second) * 1_000_000 + micros;
     }
 
-    /// Seconds since 1970, as if it were UTC.
+    /// Returns the seconds since 1970, reading the fields as UTC.
     public long localSeconds() {
         return ((long) julianDay() - Julian.UNIX_EPOCH) * 86_400
                 + (hour * 60L + minute) * 60

@@ -28,7 +28,7 @@ final class DateTimeReader {
 
     private int known;
 
-    /// What the next number is, said by the word before it.
+    /// The unit of the next number, as named by the preceding keyword.
     private Unit prefix = Unit.NONE;
 
     private int amPm = -1;
@@ -133,7 +133,7 @@ final class DateTimeReader {
         return reader.date(text, known);
     }
 
-    /// `America/New_York` or `040506-08`.
+    /// Reads a zone name such as `America/New_York`, or a time with an offset such as `040506-08`.
     private int zoneOrTimeWithZone(String text) {
         if (!DateTimeTokens.isDigit(text.charAt(0)) && prefix == Unit.NONE) {
             namedZone = Zones.find(text);
@@ -209,7 +209,7 @@ final class DateTimeReader {
         return (known & DATE) == 0 || (known & TIME) == 0;
     }
 
-    /// A number after a word that says what it is, as in `J2451187` or `y2001m02d04`.
+    /// Reads a number that follows its unit, as in `J2451187` or `y2001m02d04`.
     private int labelled(String text) {
         var label = prefix;
         prefix = Unit.NONE;
@@ -328,7 +328,7 @@ final class DateTimeReader {
         int found = MONTH;
         boolean hasNumber = (known & MONTH) != 0 && !hasMonthName && (known & DAY) == 0;
         if (hasNumber && parts.month >= 1 && parts.month <= 31) {
-            // What was taken for the month is the day.
+            // The number that was read as the month is really the day.
             parts.day = parts.month;
             found = DAY;
         }
@@ -394,7 +394,7 @@ final class DateTimeReader {
         }
     }
 
-    /// A time has no date, but its zone may need one.
+    /// Resolves the zone of a time. A zone whose offset varies requires a date.
     private void resolveZoneOfTime() {
         if (namedZone != null) {
             var span = namedZone.at(0);
@@ -431,7 +431,7 @@ final class DateTimeReader {
         return -abbreviation.offsetAt(zone, parts.localSeconds() - offset, offset);
     }
 
-    /// `+hh`, `+hhmm`, `+hh:mm` or `+hh:mm:ss`, as seconds west of UTC.
+    /// Parses `+hh`, `+hhmm`, `+hh:mm` or `+hh:mm:ss`, and returns seconds west of UTC.
     static int offset(String text) {
         if (text.isEmpty() || (text.charAt(0) != '+' && text.charAt(0) != '-')) {
             throw DateTimeParseError.format();

@@ -10,9 +10,9 @@ final class DateTimeTokens {
         NUMBER,
         /// Letters only.
         STRING,
-        /// With date separators; may be the name of a time zone.
+        /// A field with date separators, which may also be the name of a time zone.
         DATE,
-        /// With colons.
+        /// A field with colons.
         TIME,
         /// A sign and digits.
         ZONE,

@@ -44,7 +44,7 @@ final class DateTimeWriter {
         seconds(out.append(':'), parts.second, parts.micros, true);
     }
 
-    /// A timestamp; with an offset where `zone` is there.
+    /// Writes a timestamp, with its zone unless `zone` is null.
     static void dateTime(
             StringBuilder out,
             DateTimeParts parts,
@@ -86,7 +86,7 @@ final class DateTimeWriter {
         era(out, parts);
     }
 
-    /// An offset in seconds east of UTC, and what it is called.
+    /// An offset in seconds east of UTC, and its abbreviation.
     record ZoneText(int offset, String abbreviation) {
 
         private void append(StringBuilder out, boolean isSpaced) {
@@ -121,7 +121,8 @@ final class DateTimeWriter {
         return out.append((char) ('0' + number / 10)).append((char) ('0' + number % 10));
     }
 
-    /// Seconds with a fraction of as many digits as it needs; both may be negative.
+    /// Writes seconds with as many fractional digits as needed. The signs of both arguments are
+    /// ignored.
     static void seconds(StringBuilder out, int second, int micros, boolean isPadded) {
         int whole = Math.abs(second);
         if (isPadded) {

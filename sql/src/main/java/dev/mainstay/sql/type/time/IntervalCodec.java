@@ -6,7 +6,7 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Interval;
 import java.nio.ByteBuffer;
 
-/// interval. Compares as if each month had 30 days and each day 24 hours.
+/// The codec of `interval`. It compares as if each month had 30 days and each day 24 hours.
 final class IntervalCodec implements Codec {
 
     private static final int SIZE = 16;

@@ -25,7 +25,7 @@ public final class IntervalFields {
         return typmod < 0 ? ALL : typmod >> 16 & 0x7FFF;
     }
 
-    /// What a number without a unit is: the last field.
+    /// Returns the last field of the range, which is the unit of a number without a unit.
     static Unit last(int range) {
         return switch (range) {
             case YEAR -> Unit.YEAR;
@@ -37,7 +37,8 @@ public final class IntervalFields {
         };
     }
 
-    /// Cuts off what is smaller than the last field, and rounds the seconds.
+    /// Applies a type modifier: drops the fields smaller than its last field, and rounds the
+    /// seconds.
     public static Interval fit(Interval value, int typmod) {
         if (typmod < 0) {
             return value;

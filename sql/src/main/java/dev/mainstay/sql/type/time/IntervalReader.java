@@ -9,8 +9,8 @@ import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// Reads an interval of words and numbers, as `1 year 2 mons -3 days 04:05:06`, or of numbers
-/// alone, as SQL writes them. Goes from right to left, because a unit follows its number.
+/// Parses an interval with unit words, such as `1 year 2 mons -3 days 04:05:06`, or in SQL's
+/// notation without them. It reads from right to left, because a unit follows its number.
 final class IntervalReader {
 
     private final DateTimeTokens fields;
@@ -23,7 +23,7 @@ final class IntervalReader {
 
     private boolean isAgo;
 
-    /// Whether a leading minus counts for all fields.
+    /// True if a leading minus applies to all fields.
     private final boolean isNegative;
 
     private IntervalReader(String text, int range, IntervalStyle style) {
@@ -148,7 +148,7 @@ final class IntervalReader {
         }
     }
 
-    /// Of `years-months`.
+    /// Reads the months of `years-months`.
     private static int months(String text, int from) {
         int end = digits(text, from);
         int months = DateReader.integer(text, from, end);

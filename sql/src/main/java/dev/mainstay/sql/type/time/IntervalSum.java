@@ -17,7 +17,9 @@ final class IntervalSum {
     private int months;
     private int years;
 
-    /// @param fraction between -1 and 1, beyond `value`
+    /// Adds `value + fraction` of a unit.
+    ///
+    /// @param fraction between -1 and 1
     void add(Unit unit, long value, double fraction) {
         switch (unit) {
             case MICROSECOND -> time(value, fraction, 1);
@@ -114,7 +116,7 @@ final class IntervalSum {
         return low;
     }
 
-    /// The number of digits only.
+    /// Parses a range that holds only digits.
     static long parse(String text, int from, int to, boolean isNegative) {
         long value = 0;
         for (int i = from; i < to; i++) {

@@ -18,10 +18,10 @@ final class IntervalWriter {
     private final int seconds;
     private final int micros;
 
-    /// Whether nothing but zeros has been written so far.
+    /// True while all fields so far have been zero.
     private boolean isZero = true;
 
-    /// Whether the last field was negative, or with the verbose style the first one.
+    /// True if the previous field was negative or, in the verbose style, if the first field was.
     private boolean isBefore;
 
     private IntervalWriter(Interval value) {

@@ -6,7 +6,7 @@ import dev.mainstay.sql.type.TimeTz;
 import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.calendar.Julian;
 
-/// Dates and timestamps as JSON has them: ISO 8601 with a T, whatever `DateStyle` says.
+/// Formats dates and timestamps for JSON: ISO 8601 with a T, regardless of `DateStyle`.
 public final class IsoText {
 
     private IsoText() {}
@@ -39,7 +39,7 @@ public final class IsoText {
         return write(timestamp, Integer.MIN_VALUE);
     }
 
-    /// With the zone's offset, minutes included.
+    /// Formats a timestamp with the zone's offset, always including its minutes.
     public static String timestampTz(long timestamp, Zone zone) {
         if (!Timestamps.isFinite(timestamp)) {
             return write(timestamp, 0);

@@ -2,7 +2,7 @@ package dev.mainstay.sql.type.time;
 
 import static dev.mainstay.sql.type.time.DateTimeTokens.isDigit;
 
-/// Numbers inside texts, read as C's library reads them.
+/// Reads numbers inside a text the way C's library does.
 final class NumberPrefixes {
 
     private static final int EXACT_DIGITS = 15;
@@ -12,7 +12,7 @@ final class NumberPrefixes {
 
     private NumberPrefixes() {}
 
-    /// The fraction from the point at `at` to the end of the text; a point alone is 0.
+    /// Parses the fraction from the point at `at` to the end of the text. A point alone is 0.
     static double fraction(String text, int at) {
         int end = DateReader.digits(text, at + 1);
         if (end < text.length()) {
@@ -29,7 +29,8 @@ final class NumberPrefixes {
         return value / TENTHS[count];
     }
 
-    /// Where the floating-point number that begins at `from` ends; `from` if there is none.
+    /// Returns the index after the floating-point number that begins at `from`, or `from` if there
+    /// is no number.
     static int floatEnd(String text, int from) {
         int at = from;
         if (at < text.length() && (text.charAt(at) == '-' || text.charAt(at) == '+')) {

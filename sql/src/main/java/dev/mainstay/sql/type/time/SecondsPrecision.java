@@ -3,7 +3,7 @@ package dev.mainstay.sql.type.time;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// How many digits seconds have after the point, as `time(3)` says.
+/// Handles the precision of fractional seconds, as in `time(3)`.
 public final class SecondsPrecision {
 
     private static final int MAX = 6;
@@ -24,7 +24,7 @@ public final class SecondsPrecision {
         return typmod < 0 ? time : round(time, typmod, "time");
     }
 
-    /// Microseconds rounded, halves away from zero.
+    /// Rounds microseconds to the precision, with ties away from zero.
     static long round(long micros, int precision, String type) {
         if (precision > MAX) {
             throw new SqlException(

@@ -7,7 +7,7 @@ import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import java.nio.ByteBuffer;
 
-/// time, up to 24:00:00.
+/// The codec of `time`, whose values go up to 24:00:00.
 final class TimeCodec implements Codec {
 
     @Override

@@ -8,7 +8,7 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.TimeTz;
 import java.nio.ByteBuffer;
 
-/// timetz. Sorts by the moment, then by the offset.
+/// The codec of `timetz`. It sorts by UTC time, then by offset.
 final class TimeTzCodec implements Codec {
 
     private static final int SIZE = 12;

@@ -8,7 +8,7 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.time.DateTimeWriter.ZoneText;
 import java.nio.ByteBuffer;
 
-/// timestamp and timestamptz.
+/// The codec of `timestamp` and `timestamptz`.
 final class TimestampCodec implements Codec {
 
     private final boolean hasZone;

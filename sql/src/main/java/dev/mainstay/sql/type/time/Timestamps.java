@@ -6,8 +6,8 @@ import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.calendar.Julian;
 import org.jspecify.annotations.Nullable;
 
-/// Dates and timestamps as numbers: days and microseconds since 2000-01-01. The outermost values
-/// are the infinities.
+/// Dates and timestamps as days and microseconds since 2000-01-01. The minimum and maximum values
+/// stand for the infinities.
 public final class Timestamps {
 
     public static final long SECOND = 1_000_000;
@@ -57,7 +57,7 @@ public final class Timestamps {
         return new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, "date out of range");
     }
 
-    /// The timestamp of a date and a time, both finite; null if it is out of range.
+    /// Returns the timestamp for a finite date and time, or null if it is out of range.
     static @Nullable Long timestamp(DateTimeParts parts, int secondsWest) {
         if (!Julian.isValid(parts.year, parts.month)) {
             return null;
@@ -76,7 +76,7 @@ public final class Timestamps {
         return isValid(timestamp) ? timestamp : null;
     }
 
-    /// The span of a zone in which a timestamptz lies.
+    /// Returns the zone's span that contains a timestamptz.
     public static Zone.Span span(Zone zone, long timestamp) {
         return zone.at(unixSeconds(timestamp));
     }
@@ -104,7 +104,7 @@ public final class Timestamps {
         return timestamp;
     }
 
-    /// The timestamp of a day and a time of day. Throws 22008 out of range.
+    /// Returns the timestamp for a day and a time of day. Throws 22008 if it is out of range.
     public static long at(long days, long time) {
         long timestamp = Math.abs(days) > DAYS_MAX ? MINUS_INFINITY : days * DAY + time;
         if (!isValid(timestamp)) {
@@ -113,12 +113,12 @@ public final class Timestamps {
         return timestamp;
     }
 
-    /// Whether a finite date is also a timestamp.
+    /// Returns true if a finite date is within the range of timestamps.
     public static boolean hasTimestamp(int date) {
         return date < END / DAY;
     }
 
-    /// Midnight of a date; its infinities become those of the timestamp.
+    /// Returns the timestamp of a date's midnight. An infinite date becomes an infinite timestamp.
     public static long ofDate(int date) {
         if (!isFiniteDate(date)) {
             return date == DATE_INFINITY ? INFINITY : MINUS_INFINITY;
@@ -130,7 +130,7 @@ public final class Timestamps {
         return date * DAY;
     }
 
-    /// The day of a timestamp.
+    /// Returns the date of a timestamp.
     public static int toDate(long timestamp) {
         if (!isFinite(timestamp)) {
             return timestamp == INFINITY ? DATE_INFINITY : DATE_MINUS_INFINITY;

@@ -4,13 +4,13 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
-/// The offset of a time zone that is written as a number.
+/// Parses numeric time zone offsets.
 public final class ZoneOffset {
 
     private ZoneOffset() {}
 
-    /// `+05:30` as seconds west of UTC, or null if it has another form. Throws 22023 if no zone is
-    /// that far away.
+    /// Parses an offset such as `+05:30` to seconds west of UTC. Returns null for any other form,
+    /// and throws 22023 if the offset is out of range.
     public static @Nullable Integer parse(String text) {
         try {
             return DateTimeReader.offset(text);

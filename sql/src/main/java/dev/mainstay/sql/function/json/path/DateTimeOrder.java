@@ -17,7 +17,7 @@ final class DateTimeOrder {
 
     private DateTimeOrder() {}
 
-    /// Null for types that have no common order.
+    /// Compares two items, or returns null if their types are not comparable.
     static @Nullable Integer compare(PathItem.DateTime a, PathItem.DateTime b, PathExecution run) {
         var x = a.moment();
         var y = b.moment();

@@ -22,14 +22,15 @@ final class JsonbOffset {
         this.wanted = wanted;
     }
 
-    /// From the beginning of `root`, in bytes; 0 if it is not inside.
+    /// Returns the offset of `wanted` in `root` in bytes, or 0 if `root` does not contain it.
     static int of(Json wanted, Json root) {
         var place = new JsonbOffset(wanted);
         place.end(root, 0);
         return Math.max(place.found, 0);
     }
 
-    /// Where a value ends that begins at `from`, or behind what aligns it.
+    /// Returns the end offset of a value that begins at `from`, or after the padding that aligns
+    /// it.
     @SuppressWarnings("ReferenceEquality")
     private int end(Json value, int from) {
         if (found >= 0) {
@@ -47,7 +48,7 @@ final class JsonbOffset {
                 yield at;
             }
             case Json.Members members -> {
-                // The same object, not an equal one.
+                // Compare by identity: an equal object may occur elsewhere.
                 if (members == wanted) {
                     found = aligned(from);
                 }
@@ -67,7 +68,8 @@ final class JsonbOffset {
         return (at + ENTRY - 1) / ENTRY * ENTRY;
     }
 
-    /// With its length before it, and a header that is shorter for usual numbers.
+    /// Returns the stored size of a numeric, including its length and its header, which is shorter
+    /// for common numbers.
     private static int size(Numeric value) {
         var binary = ByteBuffer.wrap(new NumericCodec().encode(value));
         int groups = binary.getShort();

@@ -37,16 +37,17 @@ final class PathExecution {
 
     private @Nullable PathItem current;
 
-    /// The value inside of which objects are numbered at present, and its own number.
+    /// The value relative to which `keyvalue()` currently computes object ids, and that value's own
+    /// id.
     private Base base;
 
     private long lastBase;
     private int innermostSize = -1;
 
-    /// Below `.**` whatever does not fit is passed over, in strict mode too.
+    /// True below `.**`, where structural errors are ignored even in strict mode.
     private boolean ignoresStructure;
 
-    /// @param variables null where there can be none; all are JSON's null then
+    /// @param variables null if the caller cannot pass variables; every variable is then JSON null
     PathExecution(
             JsonPath path,
             Json root,
@@ -57,7 +58,7 @@ final class PathExecution {
         ignoresStructure = isLax;
         this.root = PathItem.of(root);
         base = new Base(root, 0);
-        // The variables are number 1.
+        // The object of the variables has the id 1.
         lastBase = variables == null ? 0 : 1;
         this.variables = variables;
         this.usesZone = usesZone;
@@ -111,7 +112,7 @@ final class PathExecution {
         };
     }
 
-    /// Hands an item on, and numbers objects inside of `value` meanwhile.
+    /// Passes an item to the sink, with `value` as the base for object ids during the call.
     private boolean inside(Json value, long number, PathItem item, Sink sink) {
         var outer = base;
         base = new Base(value, number);
@@ -122,7 +123,7 @@ final class PathExecution {
         }
     }
 
-    /// Hands an object on that the path has made itself.
+    /// Passes an object that the path itself created to the sink.
     boolean made(Json.Members members, Sink sink) {
         return inside(members, ++lastBase, PathItem.of(members), sink);
     }
@@ -152,7 +153,7 @@ final class PathExecution {
         };
     }
 
-    /// All items; with `unwraps` the elements of those that are arrays, in lax mode.
+    /// Returns all items of a node. With `unwraps`, lax mode replaces arrays by their elements.
     List<PathItem> collect(Node node, PathItem context, boolean unwraps) {
         var items = new CheckedList<PathItem>();
         eval(
@@ -211,7 +212,10 @@ final class PathExecution {
                 : null;
     }
 
-    /// @param unwraps whether a step that wants no array may take its elements instead
+    /// Applies the steps from `index` on.
+    ///
+    /// @param unwraps true if a step that does not expect an array may be applied to its elements
+    ///   instead
     boolean follow(List<Step> steps, int index, PathItem item, boolean unwraps, Sink sink) {
         Interrupts.check();
         if (index == steps.size()) {

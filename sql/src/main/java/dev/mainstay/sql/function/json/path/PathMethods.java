@@ -115,7 +115,7 @@ final class PathMethods {
                 return (Numeric) Types.get(Oids.NUMERIC).codec().parse(shown, -1, Formats.DEFAULT);
             }
         } catch (SqlException _) {
-            // Answered below, with the words of the path.
+            // The jsonpath error is raised below.
         }
         boolean isNumber = item instanceof PathItem.Value(Json.Numeral _);
         throw new SqlException(

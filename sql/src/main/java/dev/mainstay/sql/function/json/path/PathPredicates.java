@@ -9,10 +9,11 @@ import dev.mainstay.sql.type.json.path.RegexFlags;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Predicates of a path: true, false, or null for unknown. Errors in them make them unknown.
+/// Evaluates the predicates of a path to true, false, or null for unknown. An error about the data
+/// makes a predicate unknown.
 final class PathPredicates {
 
-    /// Decides about one pair of items.
+    /// Tests one pair of items.
     private interface Test {
         @Nullable Boolean test(PathItem left, PathItem right);
     }
@@ -111,7 +112,8 @@ final class PathPredicates {
         }
     }
 
-    /// Whether any pair passes. In strict mode one unknown pair makes all unknown.
+    /// Returns true if any pair of items passes the test. In strict mode, one unknown pair makes
+    /// the result unknown.
     private @Nullable Boolean any(Node left, PathItem item, @Nullable Node right, Test test) {
         List<PathItem> lefts;
         List<PathItem> rights;

@@ -4,12 +4,12 @@ import dev.mainstay.sql.type.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A jsonpath.
+/// A parsed jsonpath.
 ///
-/// @param isLax whether arrays are unwrapped and missing things ignored
+/// @param isLax true in lax mode, which unwraps arrays and ignores structural errors
 public record JsonPath(boolean isLax, Node root) {
 
-    /// An expression that gives items, or a predicate.
+    /// An expression that yields items, or a predicate.
     public sealed interface Node {}
 
     /// A string, number, boolean or null.
@@ -27,7 +27,7 @@ public record JsonPath(boolean isLax, Node root) {
         LAST
     }
 
-    /// An expression with accessors behind it.
+    /// An expression followed by accessors.
     public record Chain(Node head, List<Step> steps) implements Node {}
 
     public enum Operator {
@@ -71,7 +71,9 @@ public record JsonPath(boolean isLax, Node root) {
 
     public record Exists(Node argument) implements Node {}
 
-    /// @param flags letters of XQuery
+    /// The `like_regex` predicate.
+    ///
+    /// @param flags XQuery's flag letters
     public record LikeRegex(Node argument, String pattern, String flags) implements Node {}
 
     /// An accessor, filter or method, which maps an item to other items.

@@ -8,7 +8,7 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Texts;
 import java.nio.charset.StandardCharsets;
 
-/// jsonpath. SQL does not compare it; the order here is that of the text.
+/// The codec of `jsonpath`. SQL cannot compare paths; this codec orders them as text.
 public final class JsonPathCodec implements Codec {
 
     private static final int VERSION = 1;

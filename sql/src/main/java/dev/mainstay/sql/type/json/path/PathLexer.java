@@ -48,7 +48,8 @@ final class PathLexer {
         return kind == Kind.SYMBOL && text.equals(symbol);
     }
 
-    /// Words are keywords in any case, but `true`, `false` and `null` only in lower case.
+    /// Returns true if the token is the keyword. Case is ignored, except that `true`, `false` and
+    /// `null` must be lower case.
     boolean isKeyword(String keyword) {
         boolean isLiteral =
                 keyword.equals("true") || keyword.equals("false") || keyword.equals("null");

@@ -17,8 +17,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a jsonpath. Predicates and expressions share one grammar here; afterwards [#isPredicate]
-/// tells whether one stands where the other belongs.
+/// Parses a jsonpath. Predicates and expressions share one grammar, and [#isPredicate] then detects
+/// either in the wrong position.
 final class PathParser {
 
     private static final int DEPTH_MAX = 500;

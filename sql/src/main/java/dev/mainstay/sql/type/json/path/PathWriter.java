@@ -5,7 +5,8 @@ import dev.mainstay.sql.type.json.JsonWriter;
 import dev.mainstay.sql.type.json.path.JsonPath.*;
 import java.util.Locale;
 
-/// Writes a jsonpath in PostgreSQL's way: quoted keys, and brackets around what has operators.
+/// Writes a jsonpath as PostgreSQL does, with quoted keys and with parentheses around operator
+/// expressions.
 final class PathWriter {
 
     private static final int HIGHEST = 6;

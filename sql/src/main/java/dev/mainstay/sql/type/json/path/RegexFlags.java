@@ -8,7 +8,7 @@ public final class RegexFlags {
 
     private RegexFlags() {}
 
-    /// The flags in their usual order, each once.
+    /// Validates the flags, and returns them in canonical order without duplicates.
     static String check(String pattern, String flags) {
         for (int i = 0; i < flags.length(); i++) {
             if ("ismxq".indexOf(flags.charAt(i)) < 0) {
@@ -35,7 +35,7 @@ public final class RegexFlags {
         return ordered.toString();
     }
 
-    /// The same for `regexp_match`.
+    /// Translates the flags to those of `regexp_match`.
     public static String toOptions(String flags) {
         var anyCase = flags.indexOf('i') >= 0 ? "i" : "";
         if (flags.indexOf('q') >= 0) {
