@@ -9,12 +9,12 @@ import java.util.List;
 /// The highest revision that any client had received, at each point of a history. Immutable.
 final class AcknowledgedRevisions {
 
-    /// @param event the answer that told it; -1 if there was none yet
+    /// @param event the index of the response that carried the revision; -1 if there was none yet
     record Revision(long revision, long event) {}
 
     private static final Revision NOTHING = new Revision(0, -1);
 
-    // One place for each answer that raised it; all three grow.
+    // Three ascending parallel arrays, with an element for each response that raised the revision.
     private final long[] events;
     private final long[] nanos;
     private final long[] revisions;
@@ -38,12 +38,12 @@ final class AcknowledgedRevisions {
         }
     }
 
-    /// By all answers before this event.
+    /// Returns the highest revision acknowledged before this event.
     Revision before(long event) {
         return last(events, event);
     }
 
-    /// By all answers that came before this time.
+    /// Returns the highest revision acknowledged before this time.
     Revision beforeNanos(long time) {
         return last(nanos, time);
     }

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /// shrinks with the time that the node spent under faults.
 public final class Availability implements Checker {
 
-    // Fewer calls of a function say nothing.
+    // A function with fewer calls is not checked.
     private static final long CALLS_MIN = 20;
     private static final Duration PAUSE = Duration.ofMillis(500);
 
@@ -25,16 +25,17 @@ public final class Availability implements Checker {
     private final Duration longEnough;
     private final long pauseNanos;
 
-    /// @param percentMin of each function's calls that must be answered
-    /// @param readsPerNodeMin acknowledged reads of each node that was asked by name
-    /// @param longEnough shorter histories need no number of reads; who had less time than this
-    ///   without a fault, a part of the number
+    /// @param percentMin the share of each function's calls that must get a response
+    /// @param readsPerNodeMin the acknowledged reads required of each node that reads were pinned
+    ///   to
+    /// @param longEnough shorter histories need no minimum of reads; a node with less fault-free
+    ///   time than this needs proportionally fewer
     public Availability(int percentMin, long readsPerNodeMin, Duration longEnough) {
         this(percentMin, readsPerNodeMin, longEnough, Duration.ZERO);
     }
 
-    /// @param pause of calls of one function without an answer, those less than this apart count
-    ///   once: who is refused at once tries again at once, and would count for all who wait
+    /// @param pause a function's unanswered calls that are closer together than this count once;
+    ///   otherwise a client that fails fast and retries would outweigh those that wait
     Availability(int percentMin, long readsPerNodeMin, Duration longEnough, Duration pause) {
         this.pauseNanos = pause.toNanos();
         this.percentMin = percentMin;
@@ -95,7 +96,7 @@ public final class Availability implements Checker {
         return Math.round(readsPerNodeMin * share);
     }
 
-    /// How long no fault had this node for a target.
+    /// Returns the total time in which no fault targeted the node.
     private static long calmNanos(RunHistory history, String node) {
         var events = history.events();
         var end = events.getLast().nanos();
@@ -133,7 +134,7 @@ public final class Availability implements Checker {
         private long ok;
         private long unknown;
         private long answered;
-        // Of the calls without an answer, those that count.
+        // The unanswered calls, counting each burst once.
         private long unanswered;
         private long unansweredNanos = Long.MIN_VALUE / 2;
 

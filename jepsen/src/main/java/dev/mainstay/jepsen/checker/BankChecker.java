@@ -23,7 +23,7 @@ public final class BankChecker implements Checker {
     private final int accounts;
     private final long opening;
 
-    /// @param opening balance of each account
+    /// @param opening the initial balance of each account
     public BankChecker(int accounts, long opening) {
         this.accounts = accounts;
         this.opening = opening;
@@ -82,7 +82,8 @@ public final class BankChecker implements Checker {
         }
     }
 
-    /// What any node has at the end, after each was held to what clients were told.
+    /// Checks each node's final ledger against the clients' results, and returns the union of the
+    /// ledgers.
     private static Iterable<Transfer> ledger(
             List<Op> ledgers, Map<Long, Op> transfers, Findings findings) {
         Map<Long, Transfer> all = new TreeMap<>();
@@ -128,13 +129,14 @@ public final class BankChecker implements Checker {
         return EventValues.list(tree, place).stream().mapToLong(EventValues::number).toArray();
     }
 
-    /// Time goes forwards: for everybody who asks strictly, and for each client.
+    /// Checks that versions never go back: across all clients for strict reads and writes, and
+    /// within each client for all reads.
     private static final class Order {
 
         private final Findings findings;
-        // The greatest versions that anybody was told of.
+        // The highest version of each account that any client has seen.
         private final long[] floor;
-        // By process: the floor when its open call began, and what it has read last.
+        // By process, the floor when its open call began (`begun`) and its last read (`seen`).
         private final Map<Long, long[]> begun = new HashMap<>();
         private final Map<Long, long[]> seen = new HashMap<>();
 

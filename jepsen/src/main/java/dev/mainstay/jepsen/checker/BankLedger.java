@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// checked against exactly one state.
 final class BankLedger {
 
-    /// A row of the ledger, which is what a transfer is in a history too.
+    /// A row of the ledger, which is also a transfer's value in the history.
     record Transfer(long id, int from, int to, long amount, long fromVersion, long toVersion) {
 
         static Transfer of(@Nullable Object tree) {
@@ -32,13 +32,13 @@ final class BankLedger {
 
     /// An account between two transfers.
     ///
-    /// @param others what version of each account the transfers up to here have left behind
+    /// @param others the version of each account that this account's transfers so far have produced
     private record State(long balance, long[] others) {}
 
     private final List<List<State>> accounts = new ArrayList<>();
 
-    /// @param ledger without any row twice
-    /// @param opening balance of each account
+    /// @param ledger the transfers, without duplicates
+    /// @param opening the initial balance of each account
     BankLedger(Iterable<Transfer> ledger, int size, long opening, Findings findings) {
         for (var account = 0; account < size; account++) {
             Map<Long, Transfer> byVersion = new TreeMap<>();

@@ -5,9 +5,9 @@ import dev.mainstay.jepsen.history.RunHistory;
 /// Checks a history against one guarantee.
 public interface Checker {
 
-    /// One word, such as `linearizable`.
+    /// Returns a one-word name, such as `linearizable`.
     String name();
 
-    /// @param history of one workload, with its faults if they matter
+    /// Checks the history of one workload, which includes the run's faults.
     CheckerVerdict check(RunHistory history);
 }

@@ -3,11 +3,12 @@ package dev.mainstay.jepsen.checker;
 import java.util.List;
 import java.util.Map;
 
-/// What a checker found.
+/// The result of one checker.
 ///
-/// @param checker its name
-/// @param anomalies why not valid; also kinds of which only the first few are kept
-/// @param counts what it looked at, for the report: how many operations, keys, and so on
+/// @param checker the checker's name
+/// @param anomalies the reasons why the history is not valid; a checker may keep only the first few
+///   of each kind
+/// @param counts statistics for the report, such as the numbers of operations and keys checked
 public record CheckerVerdict(
         String checker, Outcome outcome, List<Anomaly> anomalies, Map<String, Long> counts) {
 
@@ -22,7 +23,8 @@ public record CheckerVerdict(
     public enum Outcome {
         VALID,
         INVALID,
-        /// Not decided within the limits: counts as a failure. Its one anomaly says why.
+        /// The checker could not decide within its limits, which counts as a failure. The verdict's
+        /// single anomaly gives the reason.
         UNKNOWN
     }
 

@@ -48,7 +48,7 @@ public final class CounterChecker implements Checker {
         return findings.verdict();
     }
 
-    /// One addition: its call, and what was said of it later.
+    /// One addition's call, with its later repeats and outcome queries.
     private static final class Addition {
 
         private final Op add;
@@ -63,7 +63,7 @@ public final class CounterChecker implements Checker {
             return EventValues.number(add.value(), 1);
         }
 
-        /// What said first that it is in; null if nothing did.
+        /// Returns the first call that confirmed the commit, or null if none did.
         @Nullable Op committed() {
             if (add.isOk()) {
                 return add;
@@ -138,7 +138,7 @@ public final class CounterChecker implements Checker {
             details.forEach(this::checkDetails);
         }
 
-        /// All that was said of one addition agrees.
+        /// Checks that all responses about one addition agree.
         private void checkTold(Addition addition) {
             var in = addition.committed();
             var out = addition.firstWith(ABORTED);
@@ -227,7 +227,8 @@ public final class CounterChecker implements Checker {
             }
         }
 
-        /// A later read that has them all again shows that nothing was lost.
+        /// Names the anomaly: a stale read if a later read reaches the lower bound, else a lost
+        /// write.
         private String lossOrStaleness(Op read, long lower) {
             for (var other : reads) {
                 if (other.begin() > read.end() && EventValues.number(other.value(), 1) >= lower) {

@@ -75,7 +75,7 @@ final class CycleExplanation {
                         what);
     }
 
-    /// The end of a list says the most.
+    /// Formats a list, shortened to its last elements, which matter most.
     static String shown(List<?> elements) {
         int size = elements.size();
         if (size <= SHOWN_ELEMENTS) {

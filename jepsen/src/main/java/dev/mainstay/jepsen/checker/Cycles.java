@@ -17,13 +17,13 @@ final class Cycles {
 
     /// One edge of a cycle between transactions.
     ///
-    /// @param key it is about; null if about none
+    /// @param key the key that causes the dependency; null if there is none
     record Step(int from, int to, int kind, @Nullable Object key) {}
 
     record Cycle(String name, List<Step> steps) {}
 
-    // So many first edges are tried for a short cycle; for one with a single RW edge all are, until
-    // this many edges were looked at.
+    // The number of starting edges tried in search of a short cycle. The search for a cycle with a
+    // single RW edge tries all of them, up to [#EDGE_VISITS_MAX] edge visits.
     private static final int TRIES_MAX = 32;
     private static final long EDGE_VISITS_MAX = 50_000_000;
 
@@ -54,7 +54,7 @@ final class Cycles {
         return found;
     }
 
-    /// How many knots of a kind that is not forbidden were seen.
+    /// Returns the number of components with a permitted cycle, by anomaly name.
     Map<String, Long> allowed() {
         return allowed;
     }
@@ -114,7 +114,7 @@ final class Cycles {
         return shortest;
     }
 
-    /// A cycle with one RW edge.
+    /// Finds a cycle with exactly one RW edge; empty if none is found.
     private List<Integer> single(
             StronglyConnectedComponents components, int[] component, int kinds) {
         List<Integer> shortest = List.of();
@@ -139,7 +139,7 @@ final class Cycles {
         return new Cycle(name(steps), steps);
     }
 
-    /// The edges, with the nodes that stand for unseen appends left out.
+    /// Converts edges to steps, skipping the nodes that stand for unseen appends.
     private List<Step> steps(List<Integer> edges) {
         List<Step> steps = new ArrayList<>();
         int shift = 0;
@@ -158,10 +158,9 @@ final class Cycles {
         return steps;
     }
 
-    /// Who was acknowledged before one who was acknowledged before a third began, was so before the
-    /// third.
+    /// Merges consecutive real-time steps, since real-time order is transitive.
     private static List<Step> withoutDetours(List<Step> steps) {
-        // Begins with another kind, so that no row of them goes around the end.
+        // Starts at another kind of step, so that no run of real-time steps wraps around.
         int shift = 0;
         while (steps.get(shift).kind() == DependencyGraph.REALTIME) {
             shift++;

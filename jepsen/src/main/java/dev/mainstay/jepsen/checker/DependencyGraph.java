@@ -29,7 +29,7 @@ final class DependencyGraph {
     /// The source read a version, and the target appended the next.
     static final int RW = 4;
 
-    /// Ends what another edge began.
+    /// Continues an edge from the node for a key's unseen appends to one of the appenders.
     static final int PASS = 8;
 
     /// The same client ran the source and then the target.
@@ -38,8 +38,8 @@ final class DependencyGraph {
     /// The source was acknowledged before the target began.
     static final int REALTIME = 32;
 
-    /// Of those who both saw the last version of a key and appended to it unseen, this many are
-    /// joined with all others of that kind; two suffice to convict.
+    /// Limits how many transactions that both read a key's last version and appended to it unseen
+    /// get direct edges to all other unseen appenders. Two suffice to form a cycle.
     private static final int JOINED_MAX = 64;
 
     private final Transactions txns;
@@ -49,7 +49,7 @@ final class DependencyGraph {
     private int[] to = new int[1024];
     private int[] kind = new int[1024];
     private final List<@Nullable Object> key = new ArrayList<>();
-    // By key; filled when first needed.
+    // The readers of each key's last version, computed on first use.
     private final Map<Object, Set<Integer>> lastReaders = new HashMap<>();
     // Edges by the node that they come from.
     private final int[] first;
@@ -155,7 +155,8 @@ final class DependencyGraph {
                 var chain = txns.chain(read.key());
                 var writer = chain.writer(read.last());
                 if (writer != null && writer.isBy(txn)) {
-                    // It saw its own append; the order of versions says all the rest.
+                    // The transaction read its own append, so the version order gives all
+                    // dependencies.
                     continue;
                 }
                 if (writer != null && txns.committed().get(writer.txn.id())) {
@@ -169,8 +170,8 @@ final class DependencyGraph {
         }
     }
 
-    /// Place of the version after the one that was read; nobody if it was the last, or if the read
-    /// does not fit the others.
+    /// Returns the position of the version after the one read. Returns [VersionOrder#NOBODY] if the
+    /// read saw the last version or is incompatible with the other reads.
     private static int nextVersion(VersionOrder chain, Txn.Read read) {
         if (!chain.isCompatible(read)) {
             return VersionOrder.NOBODY;
@@ -216,7 +217,8 @@ final class DependencyGraph {
         }
     }
 
-    /// Those who saw the last committed version, and not only by an append of their own.
+    /// Returns the transactions that read the key's last committed version, other than through
+    /// their own append.
     private Set<Integer> lastReaders(VersionOrder chain) {
         if (lastReaders.isEmpty()) {
             for (var txn : txns.all()) {
@@ -253,8 +255,9 @@ final class DependencyGraph {
 
     private record Moment(long place, Txn txn, boolean isEnd) {}
 
-    /// Joins each with those acknowledged before it began, less those that another of them began
-    /// after. Nothing leads to one that may be old; but what it saw was there when it ended.
+    /// Adds an edge to each transaction from those acknowledged before it began, omitting
+    /// transitive edges. A possibly stale read gets only outgoing edges: what it saw existed when
+    /// it ended.
     private void addRealtime() {
         List<Moment> moments = new ArrayList<>();
         for (var txn : committed()) {

@@ -26,7 +26,9 @@ final class Findings {
         counts.merge(what, more, Long::sum);
     }
 
-    /// @param events indexes, in any order; negative ones stand for "not known" and are left out
+    /// Records an anomaly.
+    ///
+    /// @param events event indexes in any order; negative indexes mean "unknown" and are dropped
     void add(String name, String explanation, List<Long> events) {
         if (found.merge(name, 1L, Long::sum) > KEPT_PER_NAME) {
             return;
@@ -47,7 +49,7 @@ final class Findings {
         add(name, explanation, events);
     }
 
-    /// How many of this name.
+    /// Returns how many anomalies with this name were found.
     long found(String name) {
         return found.getOrDefault(name, 0L);
     }

@@ -25,7 +25,8 @@ final class KeyHistory {
     private final Map<String, TreeMap<Long, Version>> versions = new HashMap<>();
     private final Map<Long, Op> puts = new HashMap<>();
     private final Map<String, List<Op>> unknownDeletes = new HashMap<>();
-    // By key, the versions that some unknown delete must have ended, each with the event by which.
+    // By key, the versions that an unknown delete must have ended, each with the event by which it
+    // had to happen.
     private final Map<String, Map<Long, Long>> excused = new HashMap<>();
     private final Map<Long, Long> revisionOfValue = new HashMap<>();
     private final Map<Long, Op> putAtRevision = new HashMap<>();
@@ -34,14 +35,15 @@ final class KeyHistory {
         this.findings = findings;
     }
 
-    /// Takes in a write; other calls are left alone.
+    /// Adds a write, and ignores other calls.
     void learn(Op op) {
         if (op.function().equals("write")) {
             learnWrite(op);
         }
     }
 
-    /// Takes in what a read showed; for all, after all writes, before any [#check].
+    /// Adds the versions that a read showed. Call it for all reads, after all writes and before any
+    /// [#check].
     void learnShown(Op read) {
         for (var row : EventValues.list(read.value(), 3)) {
             checkRow(
@@ -93,7 +95,7 @@ final class KeyHistory {
         }
     }
 
-    /// Whether a read shows the state at its revision.
+    /// Checks that a read shows the state at its revision.
     void check(Op read) {
         var revision = read.about().revision();
         Map<String, Long> shown = new HashMap<>();
@@ -163,8 +165,8 @@ final class KeyHistory {
                 read);
     }
 
-    /// Whether there were as many unknown deletes by the end of the read as versions that had ended
-    /// by then.
+    /// Returns true if, by the end of the read, enough unknown deletes had begun to explain all
+    /// missing versions.
     private boolean isExcused(String key, long since, Op read) {
         @Nullable List<Op> deletes = unknownDeletes.get(key);
         if (deletes == null) {

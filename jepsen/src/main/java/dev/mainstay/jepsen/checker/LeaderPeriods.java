@@ -45,7 +45,8 @@ final class LeaderPeriods {
         }
     }
 
-    /// Since when the leader of this time led; `now` itself if there was none for sure.
+    /// Returns when the period that contains `now` began, or `now` itself if no leader was certain
+    /// then.
     long since(long now) {
         var low = 0;
         var high = reigns.size() - 1;

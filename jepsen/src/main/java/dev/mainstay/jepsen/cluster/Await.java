@@ -22,7 +22,7 @@ public final class Await {
         }
     }
 
-    /// As the other form; `state` says how things stood when the time was over.
+    /// Waits like the other overload, and adds `state` to the message on a timeout.
     public static void until(
             String what, Duration atMost, BooleanSupplier condition, Supplier<String> state) {
         try {

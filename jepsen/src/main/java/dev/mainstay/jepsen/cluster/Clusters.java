@@ -11,8 +11,8 @@ public final class Clusters {
 
     private Clusters() {}
 
-    /// @param product `etcd`, `mainstay`, or `mainstay@DIR`: another build, in its own checkout
-    /// @param settings `key=value`; for Mainstay only
+    /// @param product `etcd`, `mainstay`, or `mainstay@DIR` for the build in another checkout
+    /// @param settings `key=value` pairs, for Mainstay only
     public static KvCluster start(String product, int nodes, String... settings)
             throws IOException {
         if (product.startsWith(OTHER_BUILD)) {
@@ -26,8 +26,8 @@ public final class Clusters {
         };
     }
 
-    /// Three nodes of what the property `blackbox.product` names: Mainstay, unless a test is itself
-    /// to be tested on etcd.
+    /// Starts three nodes of the product that the property `blackbox.product` names. The default is
+    /// Mainstay; etcd serves to validate a test itself.
     public static KvCluster start() throws IOException {
         return start(System.getProperty(PRODUCT, "mainstay"), 3);
     }

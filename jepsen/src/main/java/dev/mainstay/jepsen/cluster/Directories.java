@@ -18,7 +18,8 @@ public final class Directories {
         return Files.createTempDirectory("mainstay-" + name + "-");
     }
 
-    /// Where the suite keeps what outlives a run. Not a folder that others may write to.
+    /// Returns the user's cache directory for files that outlive a run. Other users must not be
+    /// able to write to it.
     public static Path ofUser() throws IOException {
         var set = System.getenv("XDG_CACHE_HOME");
         var root =
@@ -28,7 +29,7 @@ public final class Directories {
         return kept(root.resolve("mainstay"));
     }
 
-    /// Some accounts have no home.
+    /// Creates the folder, with a helpful error for accounts that have no home directory.
     static Path kept(Path folder) throws IOException {
         try {
             return Files.createDirectories(folder);
@@ -69,7 +70,7 @@ public final class Directories {
                 });
     }
 
-    /// Bytes in use under `root`; a file with several names counts once for each.
+    /// Returns the total size of the files under `root`. Each hard link counts separately.
     public static long bytes(Path root) throws IOException {
         var sum = new AtomicLong();
         walk(

@@ -81,7 +81,7 @@ public final class EtcdCluster implements KvCluster {
         Directories.delete(home);
     }
 
-    /// When the program is ended from outside.
+    /// Runs as the shutdown hook.
     private void cleanUp() {
         killAll();
         try {

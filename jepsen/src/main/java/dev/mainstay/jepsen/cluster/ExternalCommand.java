@@ -15,9 +15,9 @@ public final class ExternalCommand {
 
     private ExternalCommand() {}
 
-    /// What a program left behind.
+    /// A program's exit code and output.
     ///
-    /// @param exit its exit code; [#CUT_OFF] if it had to be ended when the time was over
+    /// @param exit the exit code, or [#CUT_OFF] if the program was killed on a timeout
     public record Ran(int exit, String out, String err) {
 
         public static final int CUT_OFF = -1;
@@ -37,7 +37,7 @@ public final class ExternalCommand {
         return run(line, environment, input, atMost, Integer.MAX_VALUE);
     }
 
-    /// Asks the program to end once it has printed that many lines, or when the time is over.
+    /// Runs the program, and sends it SIGTERM once it has printed `lines` lines or the time is up.
     public static Ran runUntil(
             List<String> line, Map<String, String> environment, int lines, Duration atMost)
             throws IOException {
@@ -55,7 +55,7 @@ public final class ExternalCommand {
         var err = Files.createTempFile("mainstay-err", null);
         var in = Files.createTempFile("mainstay-in", null);
         try {
-            // Files, not pipes: nobody has to drain them while the program runs.
+            // Unlike pipes, files need no draining while the program runs.
             Files.writeString(in, input);
             var builder = new ProcessBuilder(line);
             builder.environment().putAll(environment);
@@ -85,7 +85,7 @@ public final class ExternalCommand {
                     atMost,
                     () -> !process.isAlive() || text(out).lines().count() >= lines);
         } catch (Await.Overdue e) {
-            // The caller sees by the text that lines are missing.
+            // The caller can tell from the output that lines are missing.
         }
         process.destroy();
     }

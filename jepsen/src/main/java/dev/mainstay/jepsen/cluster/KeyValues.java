@@ -26,13 +26,13 @@ public final class KeyValues implements AutoCloseable {
         this(endpoint, DEADLINE);
     }
 
-    /// @param timeout of each call
+    /// @param timeout the time limit of each call
     public KeyValues(String endpoint, Duration timeout) {
         channel = Channels.to(endpoint);
         this.timeout = timeout;
     }
 
-    /// The put's revision.
+    /// Puts a value, and returns the put's revision.
     public long put(String key, String value) {
         var request =
                 PutRequest.newBuilder()
@@ -53,14 +53,14 @@ public final class KeyValues implements AutoCloseable {
         return all;
     }
 
-    /// Every entry under a prefix, in order of keys, all of one revision.
+    /// Visits every entry under a prefix in key order, at a single revision.
     public void forEach(String prefix, Consumer<KeyValue> entry) {
         forEach(ByteString.copyFromUtf8(prefix), ByteString.copyFromUtf8(after(prefix)), entry);
     }
 
-    /// Every entry that there is, in order of keys, all of one revision.
+    /// Visits all entries in key order, at a single revision.
     public void forEach(Consumer<KeyValue> entry) {
-        // A zero as the end means: none.
+        // A zero byte as the range's end means no upper bound.
         forEach(ZERO, ZERO, entry);
     }
 
@@ -96,7 +96,8 @@ public final class KeyValues implements AutoCloseable {
                 .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    // Prefixes here are ASCII and do not end with the last character.
+    // Returns the end of a prefix's range. The prefix must be ASCII and not end with the highest
+    // character.
     private static String after(String prefix) {
         var last = prefix.length() - 1;
         return prefix.substring(0, last) + (char) (prefix.charAt(last) + 1);

@@ -15,20 +15,20 @@ public interface KvCluster extends AutoCloseable {
 
     Duration ELECTION = Duration.ofSeconds(30);
 
-    /// What runs here: `etcd` or `mainstay`.
+    /// Returns `etcd` or `mainstay`.
     String product();
 
     int size();
 
-    /// `host:port` of the node's gRPC port.
+    /// Returns the node's gRPC address as `host:port`.
     String endpoint(int node);
 
     Path directory(int node);
 
-    /// The process of a running node.
+    /// Returns the process of a running node.
     NodeProcess process(int node);
 
-    /// `kill -9`.
+    /// Kills the node with SIGKILL.
     void kill(int node) throws IOException;
 
     /// Starts a killed node again, on its own directory.
@@ -53,7 +53,7 @@ public interface KvCluster extends AutoCloseable {
         return List.copyOf(all);
     }
 
-    /// The node that says of itself that it leads, if exactly one in the highest term does.
+    /// Returns the node that claims to be the leader in the highest term, if any does.
     default Optional<Integer> leader() {
         var standings = new ArrayList<Optional<NodeStatus>>();
         for (var endpoint : endpoints()) {
@@ -71,7 +71,7 @@ public interface KvCluster extends AutoCloseable {
         return best;
     }
 
-    /// Waits, bounded, until a node leads.
+    /// Waits, with a time limit, for a leader and returns it.
     default int awaitLeader() {
         var found = new ArrayList<Integer>();
         Await.until(
@@ -82,12 +82,12 @@ public interface KvCluster extends AutoCloseable {
         return found.getFirst();
     }
 
-    /// A node that does not lead.
+    /// Returns a node other than the leader.
     default int follower() {
         return (awaitLeader() + 1) % size();
     }
 
-    /// Waits, bounded, until every node answers and knows the leader.
+    /// Waits, with a time limit, until every node responds and knows the leader.
     default void awaitAllReady(Duration atMost) {
         Await.until(
                 "all nodes of " + product() + " know a leader",

@@ -57,7 +57,7 @@ public final class MainstayCluster implements KvCluster {
         return startWith(checkout, nodes, options);
     }
 
-    /// Starts nodes that begin with what a backup holds.
+    /// Starts a cluster from a backup.
     public static MainstayCluster restore(Path backup, int nodes) throws IOException {
         return startWith(home(), nodes, List.of("--from", backup.toString()));
     }
@@ -78,7 +78,7 @@ public final class MainstayCluster implements KvCluster {
         }
     }
 
-    /// Whether there is a `bin/mainstay` to run.
+    /// Returns true if `bin/mainstay` exists and is executable.
     public static boolean isBuilt() {
         return Files.isExecutable(home().resolve("bin/mainstay"));
     }
@@ -141,24 +141,24 @@ public final class MainstayCluster implements KvCluster {
         learnProcess(node);
     }
 
-    /// Starts a node anew, now and from now on with these variables in its environment.
+    /// Restarts a node with these environment variables, which also apply to later restarts.
     public void restartWith(int node, Map<String, String> environment) throws IOException {
         environments.put(node, Map.copyOf(environment));
         restart(node);
     }
 
-    /// Starts a killed node again; what the command said, whether or not the node came up.
+    /// Restarts a killed node, and returns the command's result even if the node did not start.
     public ExternalCommand.Ran tryRestart(int node) throws IOException {
         return command("restart", Integer.toString(node)).ran();
     }
 
-    /// Gives the place of a node whose directory is lost to a new member.
+    /// Replaces a node whose directory is lost with a new member.
     public void replace(int node) throws IOException {
         command("replace", Integer.toString(node)).orThrow();
         learnProcess(node);
     }
 
-    /// Writes all data of the cluster, as one node has them, into a new file.
+    /// Writes a backup of the cluster, taken from one node, to a new file.
     public void backUp(int node, Path file) throws IOException {
         var line =
                 List.of(
@@ -170,12 +170,12 @@ public final class MainstayCluster implements KvCluster {
         new Answer(line, ExternalCommand.run(line, COMMAND)).orThrow();
     }
 
-    /// What `bin/mainstay status` prints: a title, and a line for each member.
+    /// Returns the output of `bin/mainstay status`: a header, and a line for each member.
     public List<String> status() throws IOException {
         var line =
                 List.of(program.toString(), "status", "--endpoints", String.join(",", endpoints()));
         var answer = new Answer(line, ExternalCommand.run(line, COMMAND));
-        // A cluster with a member down answers with 3.
+        // The exit code is 3 if a member is down.
         if (answer.ran().exit() != 3) {
             answer.orThrow();
         }
@@ -189,7 +189,7 @@ public final class MainstayCluster implements KvCluster {
         Directories.delete(home);
     }
 
-    /// Everything the nodes wrote to their journals, for a test's message.
+    /// Returns all nodes' logs, for a test's failure message.
     public String journals() throws IOException {
         var text = new StringBuilder();
         for (var file : journalFiles()) {
@@ -211,7 +211,7 @@ public final class MainstayCluster implements KvCluster {
         line.addAll(options);
         var answer = command("start", line.toArray(String[]::new));
         for (var node = 0; node < nodes; node++) {
-            // Before anything can fail: what has come up is ours to end.
+            // Records the process before anything can throw, so that closing kills it.
             var pid = listeningOn(grpcPort(node));
             if (pid.isPresent()) {
                 running.put(node, new NodeProcess(pid.getAsLong()));
@@ -224,7 +224,8 @@ public final class MainstayCluster implements KvCluster {
         awaitAllReady(START);
     }
 
-    /// The node of this cluster that listens there: somebody else may have taken the port.
+    /// Returns the pid that listens on the port if it is a node of this cluster. Another program
+    /// may have taken the port.
     private OptionalLong listeningOn(int port) {
         var pid = NodeProcess.listeningOn(port);
         return pid.isPresent() && new NodeProcess(pid.getAsLong()).isStartedWith(home.toString())
@@ -241,9 +242,9 @@ public final class MainstayCluster implements KvCluster {
         running.put(node, new NodeProcess(pid));
     }
 
-    /// When the program is ended from outside.
+    /// Runs as the shutdown hook.
     private void cleanUp() {
-        // A command under way would start a node after all others are gone.
+        // A running command could otherwise start a node after the cleanup.
         ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
         killAll();
         try {
@@ -254,7 +255,7 @@ public final class MainstayCluster implements KvCluster {
     }
 
     private void killAll() {
-        // A node that is coming up when we leave is known only by its ports.
+        // A node that is still starting can be found only by its ports.
         for (var node = 0; node < nodes; node++) {
             for (var port : new int[] {grpcPort(node), raftPort(node)}) {
                 listeningOn(port).ifPresent(pid -> new NodeProcess(pid).killWithoutWaiting());

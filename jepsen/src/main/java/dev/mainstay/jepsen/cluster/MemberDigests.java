@@ -19,13 +19,13 @@ public final class MemberDigests {
 
     private MemberDigests() {}
 
-    /// Waits, bounded, until all members were seen at one index; answers their digests there, which
-    /// are equal or the members have diverged. The cluster should be at rest.
+    /// Waits, with a time limit, until all members report the same index, and returns their
+    /// digests. Unequal digests mean that the members have diverged. The cluster should be idle.
     public static List<DigestResponse> atOneIndex(KvCluster cluster, Duration atMost) {
         return atOneIndex(cluster.endpoints(), atMost);
     }
 
-    /// As the other form, of the members at these gRPC addresses.
+    /// Works like the other overload, for the members at these gRPC addresses.
     public static List<DigestResponse> atOneIndex(List<String> endpoints, Duration atMost) {
         var found = new ArrayList<DigestResponse>();
         Await.until(
@@ -76,12 +76,12 @@ public final class MemberDigests {
         }
     }
 
-    /// Whether all of them answer now, though perhaps never at one index.
+    /// Returns true if all members respond, even at different indexes.
     public static boolean doAnswer(List<String> endpoints) {
         return all(endpoints).size() == endpoints.size();
     }
 
-    /// Whether digests taken at one index are those of members that hold the same.
+    /// Returns true if the digests, taken at one index, are all equal.
     public static boolean areEqual(List<DigestResponse> digests) {
         return digests.stream().distinct().count() == 1;
     }

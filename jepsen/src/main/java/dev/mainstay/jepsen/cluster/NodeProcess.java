@@ -27,8 +27,7 @@ public record NodeProcess(long pid) {
     private static final int START_TICKS = 19;
     private static final String LISTENING = "0A";
 
-    /// The process that listens on a TCP port of this machine, if there is one and it is ours to
-    /// see.
+    /// Returns the pid that listens on a local TCP port, if there is one and this user can see it.
     public static OptionalLong listeningOn(int port) {
         var sockets = listeningSockets(port);
         if (sockets.isEmpty()) {
@@ -40,7 +39,7 @@ public record NodeProcess(long pid) {
                 .findFirst();
     }
 
-    /// Whether `text` occurs in its command line.
+    /// Returns true if the process's command line contains `text`.
     boolean isStartedWith(String text) {
         try {
             return Files.readString(proc("cmdline"), StandardCharsets.ISO_8859_1).contains(text);
@@ -53,19 +52,19 @@ public record NodeProcess(long pid) {
         return ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false) && !isGone();
     }
 
-    /// `kill -9`; returns when the process is gone, also if interrupted: a process that is about to
-    /// go would be taken for one that runs.
+    /// Sends SIGKILL and waits until the process is gone. It waits even if interrupted, because a
+    /// dying process would be mistaken for a running one.
     public void kill() {
         killWithoutWaiting();
         Await.patiently("process %d is gone".formatted(pid), DEATH, () -> !isAlive());
     }
 
-    /// `kill -9`; the signal has been sent when this returns.
+    /// Sends SIGKILL and returns at once.
     public void killWithoutWaiting() {
         ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
     }
 
-    /// SIGTERM, which a paused process hears only once it runs again.
+    /// Sends SIGTERM, and then SIGCONT so that a paused process handles it.
     public void terminate() throws IOException {
         signal("TERM");
         signal("CONT");
@@ -79,7 +78,7 @@ public record NodeProcess(long pid) {
         signal("CONT");
     }
 
-    /// Whether it is stopped by a signal.
+    /// Returns true if a signal has stopped the process.
     public boolean isPaused() {
         try {
             return statFields()[STATE].equals("T");
@@ -101,7 +100,7 @@ public record NodeProcess(long pid) {
         }
     }
 
-    /// Processor time that it has used so far, in user and kernel mode.
+    /// Returns the CPU time used so far, in user and kernel mode.
     public Duration cpu() {
         var fields = statFields();
         var ticks = Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
@@ -128,7 +127,7 @@ public record NodeProcess(long pid) {
     }
 
     private void signal(String name) throws IOException {
-        // The shell has it built in; not every machine has a program of that name.
+        // Uses the shell's builtin, because not every machine has a `kill` program.
         var line = List.of("sh", "-c", "kill -%s %d".formatted(name, pid));
         var ran = ExternalCommand.run(line, Duration.ofSeconds(5));
         if (!ran.succeeded()) {
@@ -144,7 +143,8 @@ public record NodeProcess(long pid) {
             var fields = statFields();
             return fields[STATE].equals("Z") && Integer.parseInt(fields[THREADS]) <= 1;
         } catch (UncheckedIOException e) {
-            // Reaped since it was asked for: whoever took it for one that runs would not start it.
+            // The process was reaped meanwhile. If it were reported as running, nobody would
+            // restart it.
             return true;
         }
     }

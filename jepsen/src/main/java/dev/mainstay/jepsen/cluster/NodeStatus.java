@@ -16,7 +16,7 @@ public record NodeStatus(long member, long leader, long term, long appliedIndex,
         return member != 0 && member == leader;
     }
 
-    /// Asks over a connection of its own; empty if the node does not answer.
+    /// Fetches the status over a new connection. Returns empty if the node does not respond.
     public static Optional<NodeStatus> of(String endpoint) {
         var channel = Channels.to(endpoint);
         try {

@@ -15,7 +15,7 @@ public final class Ports {
 
     private Ports() {}
 
-    /// A base such that `base + offset` is free for each of the offsets below `size`.
+    /// Returns the first of `size` consecutive free ports.
     public static int freeBlock(int size) throws IOException {
         for (var attempt = 0; attempt < ATTEMPTS; attempt++) {
             var base = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
@@ -36,7 +36,7 @@ public final class Ports {
     }
 
     private static boolean isFree(int port) {
-        // On all addresses: who has one of them has the port.
+        // Binds the wildcard address, so that a listener on any address counts.
         try (var socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(port));
             return true;

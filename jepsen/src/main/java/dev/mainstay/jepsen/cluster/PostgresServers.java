@@ -43,7 +43,7 @@ public final class PostgresServers implements AutoCloseable {
         }
     }
 
-    /// Where Debian and others put what is not for everybody's path.
+    /// Finds PostgreSQL's server programs, which Debian and others install outside the `PATH`.
     private static Path programs() throws IOException {
         var found = new ArrayList<Path>();
         for (var parent : List.of("/usr/lib/postgresql", "/usr/pgsql-15", "/usr/local/pgsql")) {
@@ -134,7 +134,7 @@ public final class PostgresServers implements AutoCloseable {
                 statement);
     }
 
-    /// The primary is 0.
+    /// Returns a server's port. Node 0 is the primary.
     public int port(int node) {
         return basePort + node;
     }
@@ -174,7 +174,7 @@ public final class PostgresServers implements AutoCloseable {
                 try {
                     asUser("pg_ctl", "-D", directory.toString(), "-m", "immediate", "-w", "stop");
                 } catch (IOException _) {
-                    // It has ended by itself.
+                    // The server has already exited.
                 }
             }
         }

@@ -1,12 +1,13 @@
 package dev.mainstay.jepsen.history;
 
-/// What is known about a call beside its value.
+/// The metadata of a call.
 ///
-/// @param node whom it was sent to, such as `n2`; empty if to any
-/// @param mode of a read: `strict`, `session`, `bounded:500` (milliseconds), `local`; else empty
-/// @param revision of the answer, or of the state that was read; 0 if unknown
-/// @param term of the answer; 0 if unknown
-/// @param attempts how often it was sent as far as known, from 1
+/// @param node the node that the call was sent to, such as `n2`; empty for any node
+/// @param mode a read's mode: `strict`, `session`, `bounded:500` (milliseconds) or `local`; empty
+///   for writes
+/// @param revision the revision of the response, or of the state that was read; 0 if unknown
+/// @param term the term of the response; 0 if unknown
+/// @param attempts how often the call is known to have been sent; at least 1
 public record CallMetadata(String node, String mode, long revision, long term, int attempts) {
 
     public static final CallMetadata NOTHING = new CallMetadata("", "", 0, 0, 1);

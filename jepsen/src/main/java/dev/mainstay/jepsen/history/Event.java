@@ -4,16 +4,16 @@ import org.jspecify.annotations.Nullable;
 
 /// One line of a history.
 ///
-/// A value is a tree of `Long`, `String`, `Boolean`, `null`, `List` and `Map<String, …>`, nothing
-/// else, so that it is equal to itself after a way through a file.
+/// A value is a tree of only `Long`, `String`, `Boolean`, `null`, `List` and `Map<String, …>`, so
+/// that it survives a round trip through a file unchanged.
 ///
-/// @param index grows by one from event to event, over all workloads
-/// @param nanos since the run began, by the one clock of the suite
-/// @param process who: a client, single-threaded; a client has a new number after an [Type#INFO].
+/// @param index increases by one with each event, across all workloads
+/// @param nanos the time since the run began, by the suite's clock
+/// @param process the single-threaded client, which gets a new number after an [Type#INFO];
 ///   [#NEMESIS] for faults
-/// @param function what was called, such as `read` or `txn`
-/// @param value of a call: its arguments, with `null` for what only the answer tells; of an
-///   [Type#OK]: the same, filled in
+/// @param function the operation's name, such as `read` or `txn`
+/// @param value the call's arguments, with `null` for the results; an [Type#OK] has the results
+///   filled in
 public record Event(
         long index,
         long nanos,
@@ -29,13 +29,13 @@ public record Event(
     public static final long NEMESIS = -1;
 
     public enum Type {
-        /// Written before the first byte leaves.
+        /// The call begins. Recorded before its first byte is sent.
         INVOKE,
-        /// Acknowledged.
+        /// The call was acknowledged.
         OK,
-        /// Certainly without effect.
+        /// The call certainly had no effect.
         FAIL,
-        /// Unknown: it may have happened, and may happen later.
+        /// The outcome is unknown: the call may have taken effect, or may do so later.
         INFO
     }
 

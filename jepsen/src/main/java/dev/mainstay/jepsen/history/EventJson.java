@@ -13,10 +13,11 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One event as one JSON object; any thread.
+/// Converts an event to and from one JSON object. Thread-safe.
 ///
-/// What is empty or zero is left out, `value` never. A fault begins and ends with `info`, as
-/// readers of such files expect; whoever reads tells its begin by being the first of its number.
+/// Empty and zero fields are omitted, except `value`. Both the start and the end of a fault have
+/// the type `info`, as readers of such files expect. The start is the first line with the fault's
+/// number.
 final class EventJson {
 
     private static final String NEMESIS = "nemesis";
@@ -52,7 +53,8 @@ final class EventJson {
         json.flush();
     }
 
-    /// @param termName under which the term goes, which is the number of a fault
+    /// @param termName the JSON key for the term, which in a fault's events holds the fault's
+    ///   number
     private static void writeAbout(CallMetadata about, String termName, JsonWriter json)
             throws IOException {
         if (!about.node().isEmpty()) {
@@ -173,8 +175,8 @@ final class EventJson {
         return word.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
-    /// What a line has told so far. Words that come again with every event are kept once: a history
-    /// is millions of events.
+    /// The fields parsed from a line so far. Recurring strings are interned, because a history has
+    /// millions of events.
     private static final class Fields {
 
         private long index = -1;
@@ -210,7 +212,7 @@ final class EventJson {
                 // Histories of earlier releases have a fault's number under `term` as well.
                 case "term", FAULT -> term = json.nextLong();
                 case "attempts" -> attempts = json.nextInt();
-                // A later release may tell more.
+                // A later release may add fields.
                 default -> json.skipValue();
             }
         }

@@ -46,8 +46,8 @@ public final class HistoryFile {
         return new RunHistory(events);
     }
 
-    /// Writes, beside a run's [#NAME], one `history-<workload>.jsonl` per workload with the same
-    /// lines. Tells the files.
+    /// Splits a run's [#NAME] into one `history-<workload>.jsonl` per workload, in the same
+    /// directory. Returns the new files.
     public static List<Path> split(Path directory) throws IOException {
         Map<String, HistoryWriter> writers = new HashMap<>();
         List<Path> files = new ArrayList<>();

@@ -22,13 +22,13 @@ public final class HistoryWriter implements Consumer<Event>, AutoCloseable {
     private static final int FLUSH_EVENTS = 256;
     private static final long FLUSH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /// Above this a finished file is packed.
+    /// A finished file larger than this is compressed.
     private static final long PLAIN_BYTES_MAX = 64L << 20;
 
     private final Path file;
     private final long plainBytesMax;
     private final ReentrantLock lock = new ReentrantLock();
-    // Guarded by lock, all.
+    // This field and all below are guarded by lock.
     private final Writer out;
     // The calls without completion, by process, which has one call at a time.
     private final TreeMap<Long, Event> open = new TreeMap<>();
@@ -50,8 +50,8 @@ public final class HistoryWriter implements Consumer<Event>, AutoCloseable {
                 new BufferedWriter(Files.newBufferedWriter(file, StandardCharsets.UTF_8), 1 << 16);
     }
 
-    /// Events after [#close] are dropped. A failing disk does not stop the run, it fails the
-    /// closing.
+    /// Writes an event; events after [#close] are dropped. A write error does not stop the run, but
+    /// makes [#close] throw.
     @Override
     public void accept(Event event) {
         lock.lock();
@@ -90,8 +90,8 @@ public final class HistoryWriter implements Consumer<Event>, AutoCloseable {
         out.append(line.getBuffer()).append('\n');
     }
 
-    // Without a flush of its own a quiet run shows its last events late; the next event, or the
-    // close, brings them.
+    // No timer flushes, so a quiet run's last events stay buffered until the next event or the
+    // close.
     private void flush() throws IOException {
         out.flush();
         unflushed = 0;

@@ -8,7 +8,7 @@ public record Op(Event invoke, @Nullable Event completion) {
     /// The end of a call that may take effect at any later time.
     public static final long NEVER = Long.MAX_VALUE;
 
-    /// What became of it; a call without completion is unknown.
+    /// Returns the call's outcome, which is unknown if it has no completion.
     public Event.Type type() {
         return completion == null ? Event.Type.INFO : completion.type();
     }
@@ -25,7 +25,7 @@ public record Op(Event invoke, @Nullable Event completion) {
         return invoke.function();
     }
 
-    /// The answer's value if it went well, else the arguments.
+    /// Returns the completion's value if the call succeeded, else the arguments.
     public @Nullable Object value() {
         return completion != null && isOk() ? completion.value() : invoke.value();
     }

@@ -1,17 +1,17 @@
 package dev.mainstay.jepsen.history;
 
-/// Why a call did not end well.
+/// The reason why a call failed or has an unknown outcome.
 public record OpFailure(Kind kind, String message) {
 
     public enum Kind {
-        /// The comparison did not hold: an observation of the state, unlike all others.
+        /// The comparison failed. Unlike other failures, this one is an observation of the state.
         PRECONDITION,
         CONFLICT,
         NOT_SENT,
         TIMEOUT,
         DISCONNECTED,
         OVERLOAD,
-        /// The store decided against it (compacted, expired, lease not found).
+        /// The store rejected the call (compacted, expired, lease not found).
         REFUSED
     }
 }

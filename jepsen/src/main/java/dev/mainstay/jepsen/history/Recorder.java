@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class Recorder {
 
     private final ReentrantLock lock = new ReentrantLock();
-    // Guarded by lock, both.
+    // This field and the next are guarded by lock.
     private final List<Event> events = new ArrayList<>();
     private long nextIndex;
     private final boolean keeps;
@@ -39,7 +39,7 @@ public final class Recorder {
         return new Recorder(listener, false);
     }
 
-    /// A process number that nobody has had.
+    /// Returns an unused process number.
     public long newProcess() {
         return processes.getAndIncrement();
     }
@@ -61,12 +61,12 @@ public final class Recorder {
         complete(invoke, Event.Type.FAIL, invoke.value(), failure, invoke.about());
     }
 
-    /// The process of `invoke` must not be used again.
+    /// Records an unknown outcome. The process of `invoke` must not be used again.
     public void info(Event invoke, OpFailure failure) {
         complete(invoke, Event.Type.INFO, invoke.value(), failure, invoke.about());
     }
 
-    /// A fault begins. Its end is told with [#healed].
+    /// Records the start of a fault. [#healed] records its end.
     public Event fault(String kind, @Nullable Object what) {
         var about = CallMetadata.NOTHING.at(0, faults.incrementAndGet());
         return add(Event.NEMESIS, Event.Type.INVOKE, "nemesis", kind, what, null, about);
@@ -80,7 +80,7 @@ public final class Recorder {
         return System.nanoTime() - startNanos;
     }
 
-    /// What was taken down so far; not of a forgetful one.
+    /// Returns the events recorded so far. Must not be called on a [#forgetful] recorder.
     public RunHistory history() {
         assert keeps : "a forgetful recorder has no history";
         lock.lock();

@@ -12,18 +12,18 @@ public record RunHistory(List<Event> events) {
         events = List.copyOf(events);
     }
 
-    /// The events of one workload, indexes kept.
+    /// Returns one workload's events, with their original indexes.
     public RunHistory of(String workload) {
         return new RunHistory(
                 events.stream().filter(event -> event.workload().equals(workload)).toList());
     }
 
-    /// The calls of all clients, in the order of their invocations; faults are left out.
+    /// Returns all clients' calls in invocation order, without faults.
     public List<Op> ops() {
         return pairs(false);
     }
 
-    /// The faults: from begin to healed.
+    /// Returns the faults, each as an operation from its start until it was healed.
     public List<Op> faults() {
         return pairs(true);
     }
@@ -35,8 +35,7 @@ public record RunHistory(List<Event> events) {
             if ((event.process() == Event.NEMESIS) != ofNemesis) {
                 continue;
             }
-            // Faults overlap, and each is told apart by its name and targets; clients have one
-            // call at a time.
+            // Faults overlap, so they are matched by their number. A client has one call at a time.
             var who = ofNemesis ? faultKey(event) : event.process();
             if (!event.isCompletion()) {
                 open.put(who, ops.size());
@@ -52,7 +51,7 @@ public record RunHistory(List<Event> events) {
         return List.copyOf(ops);
     }
 
-    // The nemesis carries the number of the fault in `term`, which a fault does not have.
+    // Returns the fault's number, which is stored in the otherwise unused `term`.
     private static long faultKey(Event event) {
         return event.about().term();
     }

@@ -17,53 +17,54 @@ public interface Arena extends AutoCloseable {
     /// same slot.
     int size();
 
-    /// Client address of the node, `host:port`. Client connections are never cut, delayed or lost.
+    /// Returns the node's client address as `host:port`. Client connections are never cut, delayed
+    /// or made lossy.
     String endpoint(int node);
 
-    /// The node that says of itself that it leads, in the highest term, if exactly one does.
+    /// Returns the node that claims to be the leader in the highest term, if exactly one does.
     Optional<Integer> leader();
 
     boolean isRunning(int node);
 
-    /// Whether the nodes are processes that were started here, to be started, stopped and
-    /// signalled.
+    /// Returns true if the suite owns the nodes' processes, and so may start, stop and signal them.
     default boolean hasProcesses() {
         return true;
     }
 
     NodeProcess process(int node);
 
-    /// `kill -9`.
+    /// Kills the node with SIGKILL.
     void kill(int node) throws IOException;
 
     /// Starts a node that is down, on its own directory. Returns when its process runs.
     void start(int node) throws IOException;
 
-    /// SIGTERM, and waits for the end of the process.
+    /// Sends SIGTERM, and waits until the process has exited.
     void stop(int node) throws IOException;
 
-    /// Waits until every running node answers a strict read; tells who did not, empty if all did.
+    /// Waits until every running node serves a strict read. Returns the nodes that did not do so in
+    /// time.
     List<Integer> awaitServing(java.time.Duration atMost) throws InterruptedException;
 
-    /// Removes the member at this place and its directory, and starts a new, empty one there.
+    /// Removes the member in this slot and its data, and starts a new, empty member in the slot.
     void replace(int node) throws IOException;
 
-    /// Asks for `node` to become leader; whether it was granted.
+    /// Requests a leadership transfer to `node`. Returns true if it was granted.
     boolean transfer(int node) throws IOException;
 
-    /// What a node writes to its journal, for the run's folder and for evidence.
+    /// Returns the node's log file, which is saved with the run and searched for evidence.
     Path journal(int node);
 
-    /// The node's data.
+    /// Returns the node's data directory.
     Path directory(int node);
 
-    /// Cutting and delaying what nodes say to each other; empty where it cannot be done.
+    /// Returns the controls for the links between nodes; empty if this arena has none.
     Optional<Links> links();
 
-    /// Slow, full and forgetful disks; empty where it cannot be done.
+    /// Returns the controls for disk faults; empty if this arena has none.
     Optional<Disks> disks();
 
-    /// Wall clocks; empty where it cannot be done.
+    /// Returns the controls for wall clocks; empty if this arena has none.
     Optional<Clocks> clocks();
 
     @Override

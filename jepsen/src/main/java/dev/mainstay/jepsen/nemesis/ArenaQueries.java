@@ -18,7 +18,7 @@ final class ArenaQueries {
 
     private ArenaQueries() {}
 
-    /// The leader; after a while without one, any node that runs.
+    /// Waits for a leader and returns it. After a timeout, returns any running node.
     static int leader(Arena arena, RandomGenerator random) throws InterruptedException {
         var found = new ArrayList<Integer>();
         if (await(ELECTION, () -> arena.leader().map(found::add).orElse(false))) {
@@ -27,13 +27,14 @@ final class ArenaQueries {
         return any(awake(arena), random);
     }
 
-    /// A node that runs and does not lead.
+    /// Returns a random running node other than the leader.
     static int follower(Arena arena, RandomGenerator random) throws InterruptedException {
         var leader = leader(arena, random);
         return any(awake(arena).stream().filter(node -> node != leader).toList(), random);
     }
 
-    /// Those that run and are not paused: on others a fault would leave no trace.
+    /// Returns the nodes that are running and not paused. A fault on any other node would leave no
+    /// evidence.
     static List<Integer> awake(Arena arena) {
         return running(arena).stream()
                 .filter(node -> !arena.hasProcesses() || !arena.process(node).isPaused())
@@ -63,7 +64,7 @@ final class ArenaQueries {
         return nodes.get(random.nextInt(nodes.size()));
     }
 
-    /// All of them in an order by chance.
+    /// Returns all nodes in random order.
     static List<Integer> shuffled(Arena arena, RandomGenerator random) {
         var nodes = new ArrayList<>(all(arena));
         Collections.shuffle(nodes, Random.from(random));
@@ -74,7 +75,7 @@ final class ArenaQueries {
         return arena.isRunning(node) ? NodeStatus.of(arena.endpoint(node)) : Optional.empty();
     }
 
-    /// The highest term that a node knows; 0 if none answers.
+    /// Returns the highest term that any node reports; 0 if none responds.
     static long term(Arena arena) {
         return all(arena).stream()
                 .map(node -> standing(arena, node))
@@ -84,7 +85,7 @@ final class ArenaQueries {
                 .orElse(0);
     }
 
-    /// `term 4 -> 5`.
+    /// Describes the change of term, such as `term 4 -> 5`.
     static String terms(long before, Arena arena) {
         return "term %d -> %d".formatted(before, term(arena));
     }
@@ -93,7 +94,7 @@ final class ArenaQueries {
         return String.join(", ", nodes.stream().map(node -> "n" + node).toList());
     }
 
-    /// Whether the condition held in time.
+    /// Polls the condition, and returns true if it held in time.
     static boolean await(Duration atMost, BooleanSupplier condition) throws InterruptedException {
         var deadline = System.nanoTime() + atMost.toNanos();
         while (!condition.getAsBoolean()) {

@@ -26,7 +26,7 @@ final class BackgroundFault<T> {
         T run(Stop stop) throws IOException, InterruptedException;
     }
 
-    /// How the work learns that it should come to its end.
+    /// The signal that asks the work to stop.
     static final class Stop {
 
         private final CountDownLatch asked = new CountDownLatch(1);
@@ -35,7 +35,7 @@ final class BackgroundFault<T> {
             return asked.getCount() == 0;
         }
 
-        /// Waits, but not longer than until asked to stop.
+        /// Sleeps for this long, or until asked to stop.
         void await(long millis) throws InterruptedException {
             var _ = asked.await(millis, TimeUnit.MILLISECONDS);
         }
@@ -49,8 +49,8 @@ final class BackgroundFault<T> {
         return new BackgroundFault<>(stop, task);
     }
 
-    /// Asks it to stop and waits for its end; breaks it off when the time is over, and not when the
-    /// caller is interrupted: nobody else would start a node that it has stopped.
+    /// Asks the work to stop and waits for its result. A timeout cancels the work, but an interrupt
+    /// does not, because only the work would restart a node that it has stopped.
     T end(Duration atMost) throws IOException {
         stop.asked.countDown();
         var deadline = System.nanoTime() + atMost.toNanos();

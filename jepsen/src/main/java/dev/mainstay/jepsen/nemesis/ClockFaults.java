@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/// Wall clocks that jump, run fast or slow, or jump to and fro all the time.
+/// The nemeses that make wall clocks jump, drift, or strobe back and forth.
 final class ClockFaults {
 
     private static final String FAMILY = "clock";
@@ -16,7 +16,7 @@ final class ClockFaults {
     private static final int DRIFT_MAX_PPM = 100_000;
     private static final int STROBE_MAX_MILLIS = 5_000;
     private static final int STROBE_EVERY_MILLIS = 100;
-    // Until the process has looked at its clock.
+    // The time limit for the process to read its clock.
     private static final Duration LOOK = Duration.ofSeconds(30);
     private static final Duration STROBE_END = LOOK.plusSeconds(20);
 
@@ -58,7 +58,7 @@ final class ClockFaults {
                 List.of(node),
                 "the clock of n%d is off by %d ms".formatted(node, offset.toMillis()),
                 () -> {
-                    // It may have been ended by another fault before it looked.
+                    // Another fault may have killed the process before it read its clock.
                     var isSeen =
                             isSeenAtOnce
                                     || ArenaQueries.await(
@@ -106,7 +106,7 @@ final class ClockFaults {
                 });
     }
 
-    /// Answers how many jumps the process saw; leaves the clock right.
+    /// Strobes the clock until stopped, and then resets it. Returns how many jumps the process saw.
     private static int flip(Clocks clocks, int node, Duration offset, BackgroundFault.Stop stop)
             throws IOException, InterruptedException {
         var seen = 0;
@@ -115,7 +115,7 @@ final class ClockFaults {
                 seen += flipOnce(clocks, node, offset) ? 1 : 0;
                 stop.await(STROBE_EVERY_MILLIS);
             }
-            // Until now another fault may have kept the node away.
+            // Another fault may have kept the node down until now.
             long end = System.nanoTime() + LOOK.toNanos();
             while (seen == 0 && System.nanoTime() - end < 0) {
                 seen += flipOnce(clocks, node, offset) ? 1 : 0;
@@ -126,7 +126,7 @@ final class ClockFaults {
         }
     }
 
-    /// Whether the process saw it.
+    /// Shifts the clock and resets it. Returns true if the process saw the shift.
     private static boolean flipOnce(Clocks clocks, int node, Duration offset)
             throws IOException, InterruptedException {
         clocks.shift(node, offset);
@@ -144,7 +144,8 @@ final class ClockFaults {
         }
     }
 
-    /// As many small ones as large ones, whatever small means.
+    /// Returns a log-uniformly distributed duration, so that every order of magnitude is equally
+    /// likely.
     private static Duration upTo(RandomGenerator random, int least, int most) {
         var exponent = random.nextDouble(Math.log(least), Math.log(most));
         return Duration.ofMillis(Math.round(Math.exp(exponent)));

@@ -6,13 +6,14 @@ import java.time.Duration;
 /// The nodes' wall clocks. Monotonic clocks are left alone.
 public interface Clocks {
 
-    /// Sets the node's wall clock off by this much, forward or back; zero heals.
+    /// Offsets the node's wall clock forward or back. An offset of zero heals the fault.
     void shift(int node, Duration offset) throws IOException;
 
-    /// From now on the node's wall clock gains this much, in millionths, or loses it; zero heals,
-    /// also what was gained.
+    /// Makes the node's wall clock run fast, or slow if the rate is negative. A rate of zero heals
+    /// the fault and discards the accumulated drift.
     void drift(int node, int partsPerMillion) throws IOException;
 
-    /// The node's wall clock as its process sees it, less the suite's: the evidence.
+    /// Returns the wall clock that the node's process sees, minus the suite's. This is the evidence
+    /// for a clock fault.
     Duration offset(int node) throws IOException;
 }

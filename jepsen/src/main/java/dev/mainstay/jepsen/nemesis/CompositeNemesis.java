@@ -25,13 +25,14 @@ record CompositeNemesis(
     static final String LINKS = "links";
     static final String LEADERSHIP = "leadership";
 
-    /// For what needs all other nodes to come to its end: in a cluster of any size its company
-    /// takes none of them.
+    /// Returns the size of the largest minority. A fault that needs all other nodes to finish takes
+    /// this many, so that no overlapping fault takes a node.
     static int minority(int nodes) {
         return (nodes - 1) / 2;
     }
 
-    /// On processes, taking one node at a time, possible everywhere.
+    /// Creates a nemesis that acts on processes, takes one node at a time, and works in every
+    /// arena.
     static CompositeNemesis of(String family, String kind, String about, Doing doing) {
         return new CompositeNemesis(
                 new Title(family, kind, about), PROCESSES, _ -> 1, _ -> Optional.empty(), doing);

@@ -8,15 +8,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/// Disks that are slow, full, or fail to keep what they were given.
+/// The nemeses that make disks slow or full, or make their syncs fail.
 final class DiskFaults {
 
     private static final String FAMILY = "disk";
     private static final int DELAY_MIN_MILLIS = 20;
     private static final int DELAY_MAX_MILLIS = 200;
-    // A node that halts takes a moment; one without anything to write meets no slow or failed sync.
+    // The time limit for evidence. A node takes a moment to halt, and an idle node does not sync.
     private static final Duration END = Duration.ofSeconds(20);
-    // A flush that met the full disk fails only when it is through with the rest.
+    // The time limit for a node to exit. A flush that hit the full disk fails only after finishing
+    // its other work.
     private static final Duration LAST_WORDS = Duration.ofSeconds(10);
 
     private DiskFaults() {}
@@ -60,7 +61,7 @@ final class DiskFaults {
                 List.of(node),
                 "each sync of n%d takes %d ms longer".formatted(node, delay.toMillis()),
                 () -> {
-                    // One that had nothing to write until now, or waits for a leader.
+                    // The node may have had nothing to write yet, or be waiting for a leader.
                     var _ = ArenaQueries.await(END, () -> traces(disks, node).slowed() > before);
                     disks.slow(node, Duration.ZERO);
                     var slowed = disks.traces(node).slowed() - before;
@@ -88,7 +89,7 @@ final class DiskFaults {
                 List.of(node),
                 "the disk of n%d is full".formatted(node),
                 () -> {
-                    // A node asks for space several times a second.
+                    // A node checks its free space several times a second.
                     var _ = ArenaQueries.await(END, () -> traces(disks, node).refused() > before);
                     disks.full(node, false);
                     var refused = disks.traces(node).refused() - before;

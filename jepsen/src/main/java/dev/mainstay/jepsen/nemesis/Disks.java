@@ -3,36 +3,38 @@ package dev.mainstay.jepsen.nemesis;
 import java.io.IOException;
 import java.time.Duration;
 
-/// The nodes' disks.
+/// Injects faults into the nodes' disks.
 public interface Disks {
 
-    /// Every fsync of the node takes this much longer; zero heals.
+    /// Delays every fsync of the node. A delay of zero heals the fault.
     void slow(int node, Duration perSync) throws IOException;
 
-    /// Writes that need space fail with "no space left"; false heals.
+    /// Makes writes that need space fail with "no space left". False heals the fault.
     void full(int node, boolean isFull) throws IOException;
 
-    /// Every fsync of the node fails with an I/O error, and what it was to keep is forgotten, as
-    /// the kernel does; false heals.
+    /// Makes every fsync of the node fail with an I/O error and discard the unsynced data, as the
+    /// kernel does. False heals the fault.
     void failSyncs(int node, boolean isFailing) throws IOException;
 
-    /// Loses the power of the node: everything that was not synced is gone, and the process is
-    /// killed. The node stays down.
+    /// Simulates a power loss: kills the process and discards all unsynced data. The node stays
+    /// down.
     void losePower(int node) throws IOException;
 
-    /// What was done to this node so far.
+    /// Returns the counts of disk faults on this node so far.
     Traces traces(int node) throws IOException;
 
-    /// How many syncs were slowed or failed, writes refused, or power losses made on this node so
-    /// far.
+    /// Returns the total of slowed syncs, failed syncs, refused writes and power losses on this
+    /// node.
     default long hindered(int node) throws IOException {
         var traces = traces(node);
         return traces.slowed() + traces.refused() + traces.failed() + traces.powerLosses();
     }
 
-    /// @param slowed syncs
-    /// @param refused writes, and times that the node was shown a disk without free space
-    /// @param failed syncs
-    /// @param lostFiles files that were not, after a loss of power, what the node had written
+    /// The counts of disk faults on one node.
+    ///
+    /// @param slowed delayed syncs
+    /// @param refused refused writes, and queries for free space that reported a full disk
+    /// @param failed failed syncs
+    /// @param lostFiles files that differed, after a power loss, from what the node had written
     record Traces(long slowed, long refused, long failed, long powerLosses, long lostFiles) {}
 }

@@ -6,13 +6,13 @@ import java.util.List;
 /// A fault that is in effect.
 public interface Fault {
 
-    /// Whom it hits, for the history: node numbers.
+    /// Returns the numbers of the affected nodes, for the history.
     List<Integer> targets();
 
-    /// What was done, one line.
+    /// Describes the fault in one line.
     String description();
 
-    /// Undoes it. Called exactly once.
+    /// Undoes the fault, and returns the evidence that it took effect. Called exactly once.
     Evidence heal() throws IOException, InterruptedException;
 
     /// The evidence that a fault took effect.

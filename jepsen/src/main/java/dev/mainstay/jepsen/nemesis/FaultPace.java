@@ -9,11 +9,11 @@ import java.util.random.RandomGenerator;
 
 /// How fast faults follow each other.
 ///
-/// @param faultMin how long a fault lasts at least; some need longer by themselves
-/// @param restMin between the end of one and the begin of the next
-/// @param recovery after which every node must serve again; it may have to fetch a checkpoint, and
-///   the longer a run, the larger that is
-/// @param overlapPercent of faults that get company
+/// @param faultMin the minimum duration of a fault; some faults inherently take longer
+/// @param restMin the minimum pause between faults
+/// @param recovery the time within which every node must serve again; a node may have to fetch a
+///   checkpoint, which grows with the run
+/// @param overlapPercent the share of faults that overlap with a second fault
 public record FaultPace(
         Duration faultMin,
         Duration faultMax,
@@ -22,7 +22,7 @@ public record FaultPace(
         Duration recovery,
         int overlapPercent) {
 
-    /// For short runs: a fault every few seconds.
+    /// The pace for short runs, with a fault every few seconds.
     public static final FaultPace BRISK =
             new FaultPace(
                     Duration.ofMillis(300),
@@ -41,7 +41,7 @@ public record FaultPace(
                     Duration.ofMinutes(4),
                     50);
 
-    /// For many faults in little time: most are over before anything has settled.
+    /// The pace for many faults in little time. Most end before the cluster has settled.
     public static final FaultPace RAPID =
             new FaultPace(
                     Duration.ofMillis(100),
@@ -64,7 +64,7 @@ public record FaultPace(
         return Optional.ofNullable(BY_NAME.get(name));
     }
 
-    /// The name of the usual one for a run of this length.
+    /// Returns the name of the default pace for a run of this length.
     public static String usual(Duration run) {
         return run.compareTo(LONG) < 0 ? "brisk" : "calm";
     }

@@ -12,16 +12,17 @@ import java.util.SplittableRandom;
 /// One fault, or two that overlap, as planned.
 record FaultRound(Planned first, Optional<Overlap> second, Duration rest) {
 
-    /// @param random from which it chooses its victims, its own, so that what it does with it does
-    ///   not change what comes later
+    /// @param random the fault's own generator for choosing targets, so that its draws do not
+    ///   affect later rounds
     record Planned(Nemesis nemesis, Duration lasts, SplittableRandom random) {}
 
-    /// @param after the begin of the first
+    /// @param after the delay from the start of the first fault
     record Overlap(Planned planned, Duration after) {}
 
-    /// Plans by chance alone: the same seed gives the same rounds, whatever happens meanwhile.
+    /// Plans rounds from the seed alone, so the same seed gives the same rounds whatever the
+    /// cluster does.
     ///
-    /// Every nemesis has its turn before one has its second.
+    /// Every nemesis begins a round or overlaps one before any begins a second round.
     static final class Planner {
 
         private final List<Nemesis> nemeses;

@@ -53,7 +53,7 @@ public final class FaultSchedule {
 
     private record Open(Nemesis nemesis, Fault fault, Event event) {}
 
-    /// A fault that was, with its proof.
+    /// A healed fault with its evidence.
     public record Done(
             String name,
             String description,
@@ -66,12 +66,12 @@ public final class FaultSchedule {
         }
     }
 
-    /// What came of it.
+    /// The result of a schedule.
     ///
-    /// @param problems each of which fails the run: a fault without proof, one that could not begin
-    ///   or heal, a node that does not serve after a fault
-    /// @param left nemeses that were left out, with the reason
-    /// @param targets by nemesis, the nodes that it worked on, also if it was cut short
+    /// @param problems the reasons to fail the run: a fault without evidence, a fault that could
+    ///   not begin or heal, or a node that does not serve after a fault
+    /// @param left the skipped nemeses, each with the reason
+    /// @param targets the nodes that each nemesis acted on, even in an interrupted fault
     public record Result(
             List<Done> faults,
             List<String> problems,
@@ -113,7 +113,7 @@ public final class FaultSchedule {
         this.planner = new FaultRound.Planner(able, pace, arena.size(), seed);
     }
 
-    /// Makes faults for this long, and heals the last one.
+    /// Injects faults for this long, and then heals the last of them.
     public Result run(Duration atMost) throws InterruptedException {
         var deadline = time.nanos() + atMost.toNanos();
         var isCutShort = true;
@@ -132,7 +132,7 @@ public final class FaultSchedule {
             var found = problems.size();
             healAll();
             if (isCutShort) {
-                // Those that were under way had perhaps no time to leave a trace.
+                // The interrupted faults may have had no time to leave evidence.
                 problems.subList(found, problems.size()).clear();
             }
             problems.addAll(Repair.all(arena));
@@ -143,7 +143,7 @@ public final class FaultSchedule {
         return result();
     }
 
-    /// What there is so far; also valid after [#run] was interrupted.
+    /// Returns the result so far, which is valid even after [#run] was interrupted.
     public Result result() {
         return new Result(done, problems, left, targets);
     }
@@ -168,8 +168,8 @@ public final class FaultSchedule {
         recover("after " + names);
     }
 
-    /// Both are under way; whichever is over first is healed first, unless it needs the other one
-    /// to be healed before it.
+    /// Waits out two active faults. The shorter fault is healed first, unless the other fault hides
+    /// its evidence.
     private void overlap(Duration first, Duration second, long deadline)
             throws InterruptedException {
         var isFirst = first.compareTo(second) <= 0;
@@ -184,8 +184,8 @@ public final class FaultSchedule {
         sleepUntil(deadline, longer.minus(shorter));
     }
 
-    /// Whether another fault may keep the process of its victim down or paused, which then leaves
-    /// no trace of this one.
+    /// Returns true if another fault may keep this fault's targets down or paused, so that this
+    /// fault leaves no evidence.
     private boolean isHidden(Open fault) {
         return fault.nemesis().takes(arena.size()) > 0
                 && open.stream()
@@ -233,7 +233,8 @@ public final class FaultSchedule {
 
     private void healAll() throws InterruptedException {
         while (!open.isEmpty()) {
-            // The others may wait for a trace that only a node which runs can leave.
+            // Heals process faults first, because other faults may wait for evidence that only a
+            // running node produces.
             var next = open.stream().filter(FaultSchedule::isOnProcesses).findFirst();
             var fault = next.orElseGet(open::getLast);
             open.remove(fault);
@@ -278,7 +279,8 @@ public final class FaultSchedule {
         recorder.healed(fault.event(), value);
     }
 
-    /// What fails after an interruption fails because of it.
+    /// Throws if the thread was interrupted, because the interrupt is then the cause of the
+    /// failure.
     private void throwIfInterrupted(Nemesis nemesis, Event event) throws InterruptedException {
         if (Thread.interrupted()) {
             interrupted(event);
@@ -286,7 +288,7 @@ public final class FaultSchedule {
         }
     }
 
-    /// Whoever cut the run short is no problem of the cluster.
+    /// Records an interrupted fault's end, without counting it as a problem.
     private void interrupted(Event event) {
         recorder.healed(event, Map.of("proven", false, "trace", "interrupted"));
     }

@@ -3,7 +3,7 @@ package dev.mainstay.jepsen.nemesis;
 import java.io.IOException;
 import java.util.List;
 
-/// `kill -9`, and a start on the same directory when healed.
+/// The nemeses that kill nodes with SIGKILL. Healing restarts the nodes on the same directories.
 final class Kills {
 
     private static final String FAMILY = "kill";
@@ -37,7 +37,7 @@ final class Kills {
         for (var node : victims) {
             arena.kill(node);
         }
-        // Looked at before anything can start them again.
+        // Checks now, before anything can restart the nodes.
         var gone = victims.stream().filter(node -> !arena.isRunning(node)).toList();
         return new CompositeFault(
                 victims,

@@ -10,7 +10,8 @@ final class LeaderTransfers {
 
     private static final int EVERY_MILLIS_MIN = 1_000;
     private static final int EVERY_MILLIS_MAX = 3_000;
-    // For the first one that is granted: none is while a new member fetches the state.
+    // The time limit for the first granted transfer. None is granted while a new member fetches the
+    // state.
     private static final Duration FIRST = Duration.ofMinutes(4);
 
     private LeaderTransfers() {}
@@ -44,7 +45,8 @@ final class LeaderTransfers {
             throws IOException, InterruptedException {
         var granted = 0;
         var deadline = System.nanoTime() + FIRST.toNanos();
-        // Asking for one that is cut off takes seconds: the next attempt is for another one.
+        // A transfer to a partitioned node takes seconds to fail, so the next attempt picks another
+        // node.
         var refused = -1;
         while (!stop.isAsked() || (granted == 0 && System.nanoTime() - deadline < 0)) {
             var target = target(arena, refused, random);
@@ -60,7 +62,7 @@ final class LeaderTransfers {
         return granted;
     }
 
-    /// A node that does not lead, another one than `refused` if there is one; -1 if there is none.
+    /// Returns a running follower, preferably other than `refused`; -1 if there is none.
     private static int target(Arena arena, int refused, RandomGenerator random) {
         int leader = arena.leader().orElse(-1);
         var others = ArenaQueries.running(arena).stream().filter(node -> node != leader).toList();

@@ -18,9 +18,10 @@ import java.util.regex.Pattern;
 /// by a checkpoint. Needs an arena whose nodes purge often.
 final class LeftBehind {
 
-    // A thousand entries, and over lossy links each takes a while.
+    // The time limit for the purge, which takes a thousand entries, each slow over lossy links.
     private static final Duration PURGE = Duration.ofMinutes(10);
-    // Tens of megabytes, and over slow links a megabyte takes a second.
+    // The time limit for installing a checkpoint of tens of megabytes, at a megabyte a second over
+    // slow links.
     private static final Duration INSTALL = Duration.ofMinutes(10);
     private static final Duration PUT = Duration.ofSeconds(2);
     private static final Duration STANDING = Duration.ofSeconds(10);
@@ -28,7 +29,8 @@ final class LeftBehind {
     private static final int UNCOMMITTED_MAX = 20;
     private static final String INSTALLED = "adopted a checkpoint";
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-\\d+)?");
-    // Entries count, not bytes: what is written stays in the history, and a checkpoint carries it.
+    // The writes are small, because a purge depends on the number of entries, and every written
+    // byte stays in the history and enlarges the checkpoint.
     private static final int KEYS = 20;
     private static final String VALUE = "v".repeat(1_000);
     private static final int LOOK_AFTER_PUTS = 10;
@@ -49,7 +51,8 @@ final class LeftBehind {
             throws IOException, InterruptedException {
         int node = ArenaQueries.follower(arena, random);
         arena.kill(node);
-        // Asked after its death: under load it went on by thousands of entries meanwhile.
+        // Reads the index after the kill, because under load the node advances by thousands of
+        // entries meanwhile.
         var last = lastIndex(arena) + UNCOMMITTED_MAX;
         var installs = installs(arena, node);
         var meanwhile = BackgroundFault.start(_ -> push(arena, node, last));
@@ -72,7 +75,7 @@ final class LeftBehind {
                 });
     }
 
-    /// The greatest index that a running node has applied.
+    /// Returns the highest index that a running node has applied.
     private static long lastIndex(Arena arena) throws IOException, InterruptedException {
         var found = new AtomicLong();
         var isKnown =
@@ -91,8 +94,8 @@ final class LeftBehind {
         return found.get();
     }
 
-    /// Writes until no running node holds what `away` misses after `last`; answers where their logs
-    /// begin.
+    /// Writes until every running node has purged the entries that `away` needs after `last`.
+    /// Returns the first index of their logs.
     private static long push(Arena arena, int away, long last) throws IOException {
         var deadline = System.nanoTime() + PURGE.toNanos();
         while (firstIndex(arena, away) <= last + 1) {
@@ -126,7 +129,7 @@ final class LeftBehind {
         }
     }
 
-    /// The lowest index that any other running node has in its log.
+    /// Returns the lowest log index on any running node other than `away`.
     private static long firstIndex(Arena arena, int away) {
         return ArenaQueries.running(arena).stream()
                 .filter(node -> node != away)

@@ -8,7 +8,7 @@ import java.util.function.BiPredicate;
 /// A directed link by its ends.
 record LinkEnds(int from, int to) {
 
-    /// Those for which the predicate of (from, to) holds.
+    /// Returns the links whose (from, to) satisfies the predicate.
     static List<LinkEnds> where(int nodes, BiPredicate<Integer, Integer> isMeant) {
         var wires = new ArrayList<LinkEnds>();
         for (var from = 0; from < nodes; from++) {

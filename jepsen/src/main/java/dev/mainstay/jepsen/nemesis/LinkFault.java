@@ -7,7 +7,8 @@ import java.util.List;
 /// A fault that impairs links until it is healed. The dropped or delayed traffic is its evidence.
 final class LinkFault implements Fault {
 
-    // Leaders speak every fraction of the election timeout, so silence is over soon.
+    // The time limit for evidence. Leaders send several heartbeats per election timeout, so traffic
+    // comes soon.
     private static final Duration FIRST_TRACE = Duration.ofSeconds(30);
 
     private final Arena arena;

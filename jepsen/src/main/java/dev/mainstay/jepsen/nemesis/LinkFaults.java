@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/// Links between nodes that are slow, lossy, or come and go.
+/// The nemeses that make the links between nodes slow, lossy or flapping.
 final class LinkFaults {
 
     private static final String FAMILY = "link";
     private static final int DELAY_MILLIS_MIN = 5;
     private static final int DELAY_MILLIS_MAX = 100;
-    // From less than an election timeout to more.
+    // The flap periods range from below the election timeout to above it.
     private static final int FLAP_MILLIS_MIN = 150;
     private static final int FLAP_MILLIS_MAX = 1_200;
     private static final Duration FIRST_TRACE = Duration.ofSeconds(30);
@@ -90,8 +90,8 @@ final class LinkFaults {
                 List.of(leader),
                 "the links of n%d, the leader, come and go".formatted(leader),
                 () -> {
-                    // A cut shorter than the leader's silence leaves no trace, nor does one while
-                    // another fault keeps the node down: wait for one.
+                    // Waits for evidence. A cut between two heartbeats leaves none, nor does a cut
+                    // while another fault keeps the node down.
                     var isTraced =
                             ArenaQueries.await(FIRST_TRACE, () -> isMore(links, wires, before));
                     var cuts = meanwhile.end(Duration.ofSeconds(10));

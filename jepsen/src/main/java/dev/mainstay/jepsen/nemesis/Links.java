@@ -6,24 +6,26 @@ import java.time.Duration;
 /// The directed links between nodes.
 public interface Links {
 
-    /// What `from` sends no longer reaches `to`. The other direction is a link of its own.
+    /// Blocks the traffic from `from` to `to`. The opposite direction is a separate link.
     void cut(int from, int to) throws IOException;
 
-    /// @param jitter added to it, evenly distributed from zero
+    /// Delays the traffic on a link.
+    ///
+    /// @param jitter the maximum of a uniformly random extra delay
     void delay(int from, int to, Duration delay, Duration jitter) throws IOException;
 
-    /// Loses this share of packets, in percent; relays, which know no packets, break connections
-    /// and hold bytes back instead.
+    /// Drops this percentage of packets. Relays cannot see packets, so they delay bytes and break
+    /// connections instead.
     void lose(int from, int to, int percent) throws IOException;
 
-    /// The most that can be lost while the nodes still carry their load, and a member still fetches
-    /// a checkpoint in minutes.
+    /// Returns the highest loss at which the nodes still carry their load, and a member still
+    /// fetches a checkpoint within minutes.
     int bearableLossPercent();
 
-    /// Undoes everything on all links.
+    /// Removes all impairments from all links.
     void heal() throws IOException;
 
-    /// How many packets, or pieces of a stream, were dropped, delayed or held back on this link so
-    /// far: the evidence.
+    /// Returns how many packets or stream chunks were dropped, delayed or held back on this link so
+    /// far. This is the evidence for a link fault.
     long hindered(int from, int to) throws IOException;
 }

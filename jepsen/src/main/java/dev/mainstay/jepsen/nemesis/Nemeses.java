@@ -15,7 +15,7 @@ public final class Nemeses {
         this.all = List.copyOf(all);
     }
 
-    /// Those on processes, links, disks and clocks.
+    /// Returns all built-in nemeses, which act on processes, links, disks and clocks.
     public static Nemeses standard() {
         return new Nemeses(
                 Stream.of(
@@ -49,10 +49,10 @@ public final class Nemeses {
         return families;
     }
 
-    /// `partition`, or one of its kinds such as `partition/ring`; each at most once, in the order
-    /// of this list.
+    /// Selects nemeses by family (`partition`) or by kind (`partition/ring`). Returns each once, in
+    /// the registry's order.
     ///
-    /// @throws IllegalArgumentException if there is no such
+    /// @throws IllegalArgumentException if a name is unknown
     public List<Nemesis> named(List<String> names) {
         for (var name : names) {
             if (all.stream().noneMatch(nemesis -> isCalled(nemesis, name))) {
@@ -65,7 +65,7 @@ public final class Nemeses {
                 .toList();
     }
 
-    /// `family/kind`.
+    /// Returns the full name, `family/kind`.
     public static String name(Nemesis nemesis) {
         return nemesis.family() + "/" + nemesis.kind();
     }

@@ -7,13 +7,14 @@ import java.util.random.RandomGenerator;
 /// One kind of fault.
 public interface Nemesis {
 
-    /// As in `--nemesis`; a family such as `partition` may hold several faults.
+    /// Returns the family's name, as `--nemesis` accepts it. A family such as `partition` may have
+    /// several kinds.
     String family();
 
-    /// Of its family, such as `leader-alone`.
+    /// Returns the name within the family, such as `leader-alone`.
     String kind();
 
-    /// One line for `--list`.
+    /// Returns a one-line description for `--list`.
     String about();
 
     /// Returns how many of `nodes` this fault may take out of service at once. Two overlapping
@@ -27,7 +28,7 @@ public interface Nemesis {
         return family();
     }
 
-    /// Why it cannot be done in this arena; empty if it can.
+    /// Returns the reason why this fault is impossible in the arena, or empty if it is possible.
     Optional<String> obstacle(Arena arena);
 
     /// Begins the fault. It lasts until [Fault#heal].

@@ -63,7 +63,7 @@ final class OperatorFaults {
             arena.stop(node);
             arena.start(node);
             ended.add(process);
-            // The next one only goes when this one is back, or there would be no majority.
+            // Waits for this node before stopping the next, to keep a majority.
             var silent = arena.awaitServing(ONE_NODE);
             if (!silent.isEmpty()) {
                 throw new IOException(
@@ -98,7 +98,7 @@ final class OperatorFaults {
                 });
     }
 
-    /// A node that has just come and is busy may not answer the first question.
+    /// Polls for the node's member id, because a new, busy node may not respond at first.
     private static long awaitMember(Arena arena, int node) throws InterruptedException {
         var deadline = System.nanoTime() + ONE_NODE.toNanos();
         var member = member(arena, node);

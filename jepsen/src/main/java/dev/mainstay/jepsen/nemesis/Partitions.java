@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/// Links between nodes that are cut; clients reach every node all the time.
+/// The nemeses that cut links between nodes. Clients can always reach every node.
 final class Partitions {
 
     private static final String FAMILY = "partition";
@@ -111,7 +111,8 @@ final class Partitions {
             throws IOException, InterruptedException {
         int leader = ArenaQueries.leader(arena, random);
         var order = ArenaQueries.shuffled(arena, random);
-        // As the bridge it would reach everybody, and followers have nothing to say to each other.
+        // The leader must not be the bridge: it would reach every node, and followers do not talk
+        // to each other.
         Collections.swap(order, 0, order.indexOf(leader));
         var middle = order.size() / 2;
         return cut(
@@ -132,7 +133,7 @@ final class Partitions {
             throws IOException, InterruptedException {
         int leader = ArenaQueries.leader(arena, random);
         int follower = ArenaQueries.any(ArenaQueries.allBut(arena, leader), random);
-        // One link on which something is said for sure, so that there is a trace.
+        // Always cuts one link that certainly carries traffic, so that there is evidence.
         var sure = new LinkEnds(leader, follower);
         var wires =
                 LinkEnds.where(

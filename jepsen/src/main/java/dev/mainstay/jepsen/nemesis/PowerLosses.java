@@ -41,12 +41,12 @@ final class PowerLosses {
         var running = victims.stream().filter(arena::isRunning).toList();
         var emptied = new ArrayList<Integer>();
         var files = 0L;
-        // All first: while one disk is put back, no other node may go on.
+        // Kills all nodes first, so that none keeps running while another's disk is rolled back.
         for (var node : running) {
             arena.process(node).killWithoutWaiting();
         }
         for (var node : victims) {
-            // Gone with all its threads: none of them may write to what was put back.
+            // Waits until all threads are gone, so that none writes to the rolled-back disk.
             if (arena.isRunning(node)) {
                 arena.process(node).kill();
             }
@@ -58,7 +58,7 @@ final class PowerLosses {
             }
             files += after.lostFiles() - before.lostFiles();
         }
-        // One that was down since the last time had nothing to lose.
+        // A node that was already down had nothing to lose.
         var isProven =
                 !emptied.isEmpty()
                         && emptied.containsAll(running)

@@ -14,7 +14,7 @@ public final class Repair {
         void run() throws IOException;
     }
 
-    /// Does as much as it can; answers what it could not.
+    /// Undoes as much as possible, and describes the steps that failed.
     public static List<String> all(Arena arena) {
         var problems = new ArrayList<String>();
         arena.links().ifPresent(links -> attempt("heal the links", problems, links::heal));

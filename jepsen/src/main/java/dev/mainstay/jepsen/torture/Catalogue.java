@@ -5,8 +5,8 @@ import dev.mainstay.jepsen.workload.Workloads;
 import java.io.IOException;
 import java.io.PrintStream;
 
-/// What `--list` prints: workloads, nemeses with what stands in their way on this machine, and
-/// mutants if there are any.
+/// Prints the output of `--list`: the workloads, the nemeses with their obstacles on this machine,
+/// and any mutants.
 final class Catalogue {
 
     private final PrintStream out;

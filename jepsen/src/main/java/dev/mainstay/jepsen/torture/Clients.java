@@ -10,7 +10,8 @@ import java.util.List;
 /// The connection that all workers share.
 final class Clients implements AutoCloseable {
 
-    // A silent node is given up on before the call is over.
+    // Each attempt gets this fraction of a call's time, so that a call can move on from an
+    // unresponsive node.
     private static final int ATTEMPTS_PER_CALL = 4;
 
     private final List<String> endpoints;
@@ -23,13 +24,13 @@ final class Clients implements AutoCloseable {
         this.call = call;
     }
 
-    /// Returns at once, whether or not anybody answers.
+    /// Connects without waiting for any node to respond.
     static Clients connect(List<String> endpoints, Duration call) {
         var database =
                 Mainstay.builder(endpoints.toArray(String[]::new))
                         .timeout(call)
                         .attemptTimeout(call.dividedBy(ATTEMPTS_PER_CALL))
-                        // Nodes call each other by names that only they know.
+                        // Nodes advertise host names that only other nodes can resolve.
                         .discovers(false)
                         .connect();
         return new Clients(endpoints, database, call);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param revisions the revisions of versions that only some members have
 record Difference(List<String> lines, Set<Long> revisions) {
 
-    /// Nobody has looked.
+    /// Stands for keys that were not compared.
     static final Difference NONE = new Difference(List.of(), Set.of());
 
     private static final int KEYS_SHOWN = 5;
@@ -40,7 +40,7 @@ record Difference(List<String> lines, Set<Long> revisions) {
         }
     }
 
-    /// @param members what each holds, by key
+    /// @param members each member's keys and their newest versions
     static Difference between(List<Map<String, Held>> members) {
         var keys = new TreeSet<String>();
         members.forEach(member -> keys.addAll(member.keySet()));

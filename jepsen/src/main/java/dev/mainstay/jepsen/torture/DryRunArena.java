@@ -19,7 +19,7 @@ final class DryRunArena {
         return nemesis.obstacle(of(nodes, EmulatedDevices.obstacle().isEmpty()));
     }
 
-    /// Why disks and clocks cannot be emulated; empty if they can.
+    /// Returns the reason why disks and clocks cannot be emulated, or empty if they can.
     static Optional<String> withoutEmulation() {
         return EmulatedDevices.obstacle();
     }

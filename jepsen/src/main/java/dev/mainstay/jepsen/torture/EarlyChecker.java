@@ -41,7 +41,7 @@ final class EarlyChecker implements AutoCloseable {
                 Thread.ofPlatform().name("suspicion").unstarted(() -> checkPeriodically(every));
     }
 
-    /// @param wanted names of anomalies; none: nobody looks
+    /// @param wanted the names of the expected anomalies; if empty, no thread is started
     static EarlyChecker of(
             Path folder, List<Workload> workloads, List<String> wanted, Runnable enough) {
         return of(folder, workloads, wanted, enough, EVERY);
@@ -60,7 +60,7 @@ final class EarlyChecker implements AutoCloseable {
         return suspicion;
     }
 
-    /// The first of those that are wanted which is there.
+    /// Returns the first wanted anomaly that occurs in the verdicts.
     static Optional<String> confirmed(Collection<ScopedVerdict> judgements, List<String> wanted) {
         var there =
                 judgements.stream()
@@ -88,7 +88,7 @@ final class EarlyChecker implements AutoCloseable {
             return confirmed(WorkloadChecks.judge(RunFiles.in(folder), workloads), wanted)
                     .isPresent();
         } catch (IOException e) {
-            // A line that was being written; the next look sees it whole.
+            // A line was still being written. The next check will read all of it.
             return false;
         }
     }

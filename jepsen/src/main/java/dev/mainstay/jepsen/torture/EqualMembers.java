@@ -22,8 +22,8 @@ final class EqualMembers {
 
     private EqualMembers() {}
 
-    /// Of a cluster that others write to as well, and that may never be at rest: then there is
-    /// nothing to compare.
+    /// Compares the members of a cluster that has other writers too. If that cluster is never idle,
+    /// the comparison is skipped.
     static MemberComparison checkBusy(List<String> endpoints) {
         var found = check(endpoints, _ -> Difference.NONE);
         return found.verdict().outcome() == CheckerVerdict.Outcome.UNKNOWN
@@ -49,7 +49,8 @@ final class EqualMembers {
         }
     }
 
-    /// @param explain may read all keys, where nothing is there but what a run wrote
+    /// @param explain finds the differing keys; it may read all keys only if the cluster holds
+    ///   nothing but the run's data
     private static MemberComparison check(
             List<String> endpoints, Function<List<String>, Difference> explain) {
         try {

@@ -7,7 +7,7 @@ final class ErrorSummary {
 
     private ErrorSummary() {}
 
-    /// With the place, for what was not meant to happen.
+    /// Describes an unexpected exception, with its top stack frames and its cause.
     static String of(Throwable e) {
         var text = new StringBuilder(e.toString());
         var frames = e.getStackTrace();

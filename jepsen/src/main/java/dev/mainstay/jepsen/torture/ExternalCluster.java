@@ -27,7 +27,7 @@ final class ExternalCluster implements Arena {
     private final List<String> endpoints;
     private final Database database;
 
-    /// @param database over the same endpoints; stays open
+    /// @param database a client of the same endpoints; closing this arena leaves it open
     ExternalCluster(List<String> endpoints, Database database) {
         this.endpoints = List.copyOf(endpoints);
         this.database = database;
@@ -65,7 +65,8 @@ final class ExternalCluster implements Arena {
         return leaders.size() == 1 ? Optional.of(leaders.getFirst()) : Optional.empty();
     }
 
-    /// Nobody here ends them; whether they serve is asked by [#awaitServing].
+    /// Returns true, because the suite never stops these nodes. [#awaitServing] checks that they
+    /// serve.
     @Override
     public boolean isRunning(int node) {
         return true;
@@ -151,7 +152,7 @@ final class ExternalCluster implements Arena {
         return new UnsupportedOperationException("this cluster is not ours to harm");
     }
 
-    /// There is none that we could read.
+    /// Returns a nonexistent path, because the suite cannot read these nodes' logs.
     @Override
     public Path journal(int node) {
         return Path.of("/nonexistent");

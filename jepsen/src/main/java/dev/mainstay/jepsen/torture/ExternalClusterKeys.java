@@ -12,7 +12,8 @@ final class ExternalClusterKeys {
 
     static final String ROOT = "torture/";
 
-    // One entry of the log carries all that a delete removes, and has a greatest size.
+    // The keys per delete. One log entry carries everything that a delete removes, and its size is
+    // limited.
     private static final int PAGE = 500;
     private static final int FOLDERS_MAX = 10;
 
@@ -31,8 +32,8 @@ final class ExternalClusterKeys {
         }
     }
 
-    /// The folders that there are, but not too many. Nothing tells whether a run still uses one: it
-    /// may run on another machine, and be cut off from the cluster.
+    /// Lists the first few run prefixes in the store. Any of them may still be in use: its run may
+    /// be on another machine, and cut off from the cluster.
     static List<String> folders(KeyValueStore store) throws InterruptedException {
         var folders = new ArrayList<String>();
         var end = KeyRange.prefix(ROOT).end();

@@ -21,13 +21,14 @@ final class Journals {
     private static final int LINES_MAX = 5;
     private static final int BEFORE_LAST_WORD = 4;
     private static final int MESSAGE_MAX = 1 << 16;
-    // The last of them: a node that could not join said why, and ended.
+    // Matches messages that should never appear. The last alternative is the exit message of a node
+    // that could not join.
     private static final Pattern BAD =
             Pattern.compile(
                     "^\\S+ (?:ERROR|FATAL) |AssertionError|OutOfMemoryError|^# A fatal error"
                             + "|^mainstay: (?!building)",
                     Pattern.MULTILINE);
-    // What does not begin with a time belongs to the message before it.
+    // Matches the start of a message. A line without a timestamp continues the previous message.
     private static final Pattern BEGIN = Pattern.compile("^\\d{4}-\\d\\d-\\d\\dT");
 
     private static final Pattern LAST_WORD = Pattern.compile("^\\S+ FATAL ");
@@ -35,16 +36,17 @@ final class Journals {
     private final List<Pattern> allowed;
     private final List<Pattern> allowedLastWords;
 
-    /// @param allowed what may be there all the same, sought in a message and its stack traces
-    /// @param allowedLastWords the same for the line with which a process ends itself, and the few
-    ///   messages before it: the cause is told there, and other threads write in between
+    /// @param allowed patterns of tolerated errors, matched against a message and its stack traces
+    /// @param allowedLastWords patterns of tolerated fatal exits, matched against the FATAL line
+    ///   and the few messages before it, because the cause is logged earlier and other threads log
+    ///   in between
     Journals(List<Pattern> allowed, List<Pattern> allowedLastWords) {
         this.allowed = List.copyOf(allowed);
         this.allowedLastWords = List.copyOf(allowedLastWords);
     }
 
-    /// Copies all journals, with the configurations, into `nodes/` of the run's folder; answers
-    /// where they are now, by the name of the node.
+    /// Copies all logs and configurations into `nodes/` in the run's folder. Returns the copied
+    /// logs by node name.
     static Map<String, Path> keep(Arena arena, Path folder) throws IOException {
         var kept = new TreeMap<String, Path>();
         for (var node = 0; node < arena.size(); node++) {
@@ -62,10 +64,10 @@ final class Journals {
         return kept;
     }
 
-    /// The first few such messages, each with the name of the node.
+    /// Returns the first few forbidden messages, each prefixed with the node's name.
     List<String> complaints(String node, Path journal) throws IOException {
         var found = new ArrayList<String>();
-        // Bytes, not characters: a crash may leave anything.
+        // Latin-1 accepts any bytes that a crash may have left.
         try (var lines = Files.newBufferedReader(journal, StandardCharsets.ISO_8859_1)) {
             var before = new ArrayDeque<String>();
             var message = new StringBuilder();
@@ -86,7 +88,7 @@ final class Journals {
 
     private static void remember(String message, Deque<String> before) {
         if (LAST_WORD.matcher(message).find()) {
-            // What follows is another process.
+            // The following messages come from a new process.
             before.clear();
             return;
         }

@@ -14,12 +14,13 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        // gRPC tells of every connection that a fault breaks.
+        // Otherwise gRPC logs every connection that a fault breaks.
         LogManager.getLogManager().reset();
         System.exit(run(args, System.out, System.err));
     }
 
-    /// Runs the command and answers its exit code: 0 = valid, 1 = not, 2 = wrongly called.
+    /// Runs the command and returns its exit code: 0 for valid, 1 for not valid, 2 for a usage
+    /// error.
     static int run(String[] args, PrintStream out, PrintStream err) {
         var command = new CommandLine(new TortureCommand(out));
         command.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));

@@ -10,10 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// What came out when the members were compared.
+/// The result of comparing the members.
 ///
-/// @param revisions those at which some members have a version of a key that others have not; the
-///   first few
+/// @param revisions the first few revisions at which only some members have a version of a key
 record MemberComparison(CheckerVerdict verdict, Set<Long> revisions) {
 
     private static final List<String> READS = List.of("read", "look", "events", "progress");
@@ -26,7 +25,8 @@ record MemberComparison(CheckerVerdict verdict, Set<Long> revisions) {
         return new MemberComparison(verdict, Set.of());
     }
 
-    /// The verdict with the calls that made those versions.
+    /// Returns the verdict, with the calls that wrote the differing versions added to its
+    /// anomalies.
     CheckerVerdict withCalls(Path history) throws IOException {
         if (revisions.isEmpty()) {
             return verdict;

@@ -31,9 +31,10 @@ import java.util.concurrent.TimeUnit;
 final class NodeMonitor implements AutoCloseable {
 
     private static final Duration LOOK_EVERY = Duration.ofMillis(250);
-    // How far a node is changes all the time: told once in a while.
+    // The applied index changes constantly, so a sample with no other change is written only this
+    // often.
     private static final long TELL_AT_LEAST_NANOS = Duration.ofSeconds(1).toNanos();
-    // Families of faults that a process lives through. All others end one, or may.
+    // The fault families that a process survives. Any other fault may end a process.
     private static final Set<String> SURVIVED =
             Set.of("pause", "partition", "link", "transfer", "clock");
 
@@ -46,7 +47,7 @@ final class NodeMonitor implements AutoCloseable {
     private final Queue<String> exits = new ConcurrentLinkedQueue<>();
     private final Map<Integer, NodeSample> newest = new ConcurrentSkipListMap<>();
 
-    /// @param file to be written
+    /// @param file receives the samples
     NodeMonitor(Arena arena, Recorder recorder, Tally tally, Path file) throws IOException {
         this.arena = arena;
         this.recorder = recorder;
@@ -65,7 +66,7 @@ final class NodeMonitor implements AutoCloseable {
         Map<String, ManagedChannel> channels = new HashMap<>();
         try {
             boolean wasRunning = arena.isRunning(node);
-            // Faults of the last look count as well: a process takes a moment to end.
+            // The faults of the previous poll count too, because a process takes a moment to exit.
             Set<String> before = Set.of();
             do {
                 Set<String> now = new TreeSet<>(tally.openFaults());
@@ -125,12 +126,13 @@ final class NodeMonitor implements AutoCloseable {
         }
     }
 
-    /// Nodes that ended while no fault under way ends nodes.
+    /// Describes the node exits that no active fault explains.
     List<String> exits() {
         return List.copyOf(exits);
     }
 
-    /// Who leads as far as we saw, such as `n1 (term 4)`; empty if nobody does.
+    /// Returns the last observed leader, such as `n1 (term 4)`, or the empty string if there is
+    /// none.
     String leader() {
         NodeSample best = null;
         for (var seen : newest.values()) {
@@ -141,7 +143,7 @@ final class NodeMonitor implements AutoCloseable {
         return best == null ? "" : "n%d (term %d)".formatted(best.node(), best.term());
     }
 
-    /// Ends the threads, then the file.
+    /// Stops the threads, then closes the file.
     @Override
     public void close() throws IOException {
         stop.countDown();

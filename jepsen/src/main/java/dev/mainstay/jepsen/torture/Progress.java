@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// How a run is going, on one line that is written over and over; where there is no terminal, a new
-/// line every ten seconds. On a virtual thread of its own.
+/// Prints a run's progress from its own virtual thread: on one constantly rewritten line on a
+/// terminal, else on a new line every ten seconds.
 final class Progress implements AutoCloseable {
 
     private static final Duration ON_TERMINAL = Duration.ofMillis(500);

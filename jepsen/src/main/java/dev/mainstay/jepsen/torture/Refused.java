@@ -12,12 +12,12 @@ final class Refused extends Exception {
         this.isUsage = isUsage;
     }
 
-    /// The command line asks for something that there is not.
+    /// Creates the error for an invalid command line.
     static Refused usage(String message) {
         return new Refused(message, true);
     }
 
-    /// This machine, or this cluster, cannot do it.
+    /// Creates the error for a run that this machine or cluster cannot perform.
     static Refused here(String message) {
         return new Refused(message, false);
     }

@@ -18,10 +18,10 @@ import java.util.stream.Collectors;
 /// The checks on a run as a whole, which no single workload can make. Thread-safe.
 final class RunChecks {
 
-    // The disk failed because we made it fail: the node says so and ends.
+    // Matches the errors that a node logs before it exits on an injected disk fault.
     private static final Pattern BAD_DISK =
             Pattern.compile("No space left on device|Input/output error|StorageFailure");
-    // A node that was told to stop hears from its leader once more.
+    // Matches the error of a stopping node that receives one more request from its leader.
     private static final Pattern STOPPING =
             Pattern.compile(
                     "RaftServer\\$Division .* Failed appendEntries.*\n"
@@ -31,7 +31,7 @@ final class RunChecks {
                     List.of(BAD_DISK, STOPPING),
                     List.of(
                             BAD_DISK,
-                            // Found by looking, so that there is no cause to tell.
+                            // The node finds this failure by a check, so it logs no cause.
                             Pattern.compile("FATAL cannot write this member's vote to disk")));
     private static final Journals OF_OTHERS = new Journals(List.of(STOPPING), List.of());
 
@@ -81,7 +81,8 @@ final class RunChecks {
         add("workers", "worker-failed", problems);
     }
 
-    /// A workload of which nothing went well proves nothing.
+    /// Reports each workload without a successful operation, because such a workload proves
+    /// nothing.
     void idleWorkloads(Collection<String> all, Map<String, Long> ok) {
         for (var workload : all) {
             if (ok.getOrDefault(workload, 0L) == 0) {
@@ -93,13 +94,14 @@ final class RunChecks {
         }
     }
 
-    /// @param hadBadDisk it was made to fail, so the node may say so, and end
+    /// @param hadBadDisk true if a disk fault was injected, so the node may log it and exit
     void journal(String node, boolean hadBadDisk, Path journal) throws IOException {
         var journals = hadBadDisk ? OF_BAD_DISKS : OF_OTHERS;
         add("journals", "journal-error", journals.complaints(node, journal));
     }
 
-    /// No broken promise of the cluster, but no run to be content with either.
+    /// Records a failed cleanup. It violates no guarantee of the cluster, but makes the verdict
+    /// unknown.
     void notCleanedUp(String why) {
         add(CheckerVerdict.unknown("clean-up", why, Map.of()));
     }

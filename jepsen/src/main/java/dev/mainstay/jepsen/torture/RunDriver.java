@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// [#stop].
 final class RunDriver {
 
-    /// After these a node may say that its disk is bad, and end.
+    /// The faults after which a node may log a disk error and exit.
     private static final List<String> BAD_DISKS = List.of("disk/full", "disk/sync-error");
 
     private final Arena arena;
@@ -37,21 +37,21 @@ final class RunDriver {
     private final Tally tally = new Tally();
     private final CountDownLatch stop = new CountDownLatch(1);
     private final RunChecks findings = new RunChecks();
-    // Volatile: the progress line looks at it from another thread.
+    // Volatile, because the progress line reads it from another thread.
     private volatile @Nullable NodeMonitor monitor;
     private volatile Phase phase = Phase.BEGIN;
-    // The run's own thread only.
+    // Used only by the run's own thread.
     private @Nullable MemberComparison members;
     private final Set<String> badDisks = new HashSet<>();
 
-    /// @param folder of the run, empty
+    /// @param folder the run's empty folder
     RunDriver(Arena arena, RunPlan task, Path folder) {
         this.arena = arena;
         this.task = task;
         this.folder = folder;
     }
 
-    /// Where a run is.
+    /// The phases of a run.
     enum Phase {
         BEGIN("beginning"),
         FAULTS("running"),
@@ -70,12 +70,12 @@ final class RunDriver {
         }
     }
 
-    /// What a run found, beside its history.
+    /// A run's results other than its history.
     ///
-    /// @param left nemeses that were left out, with the reason
+    /// @param left the skipped nemeses, each with the reason
     record Ran(RunChecks findings, Map<String, String> left, boolean isCutShort) {}
 
-    /// The time is over now: what is under way is healed and judged all the same.
+    /// Ends the run early. Active faults are still healed, and the history is still checked.
     void stop() {
         stop.countDown();
     }
@@ -99,7 +99,7 @@ final class RunDriver {
         try {
             left = play();
         } finally {
-            // Also of a run that cannot go on: they may tell why.
+            // The logs of a failed run are saved too, because they may show the cause.
             journals = Journals.keep(arena, folder);
         }
         phase = Phase.OVER;
@@ -115,7 +115,7 @@ final class RunDriver {
         return new Ran(findings, left, stop.getCount() == 0);
     }
 
-    /// Answers the nemeses that were left out.
+    /// Runs the workloads and faults, and returns the skipped nemeses.
     private Map<String, String> play() throws IOException, InterruptedException {
         try (var writer = new HistoryWriter(folder.resolve(HistoryFile.NAME));
                 var clients = Clients.connect(endpoints(), task.timing().call())) {
@@ -157,7 +157,7 @@ final class RunDriver {
             awaitServing();
             var _ = stop.await(task.timing().recovery().toMillis(), TimeUnit.MILLISECONDS);
         } finally {
-            // Whatever happens, nobody works on when we are gone.
+            // No worker may outlive the run, even after an error.
             findings.workers(crew.stop(task.timing().call().plusSeconds(5)));
         }
         phase = Phase.FINISH;
@@ -166,7 +166,7 @@ final class RunDriver {
         return left;
     }
 
-    /// Those that could begin; without any there is nothing to attack.
+    /// Begins the workloads, and returns those that began successfully.
     private List<Workload> begin(WorkloadTarget site) throws InterruptedException {
         var begun = new ArrayList<Workload>();
         for (var workload : task.workloads()) {
@@ -181,7 +181,8 @@ final class RunDriver {
         return begun;
     }
 
-    /// Faults until it is time to recover, or until [#stop]; afterwards all of them are healed.
+    /// Injects faults until the recovery period or [#stop], then heals them all. Returns the
+    /// skipped nemeses.
     private Map<String, String> faults(Recorder recorder) throws InterruptedException {
         var schedule =
                 new FaultSchedule(
@@ -225,7 +226,8 @@ final class RunDriver {
         return made.left();
     }
 
-    /// The one that stops a run may reach us wrapped in what was under way.
+    /// Returns true if an interrupt caused the exception. The interrupt that stops a run may arrive
+    /// wrapped.
     private static boolean isInterruption(Throwable e) {
         for (var cause = e.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof InterruptedException) {

@@ -27,7 +27,7 @@ final class RunFileLines {
         return json.toString();
     }
 
-    /// Throws a [RuntimeException] if the line is no sighting.
+    /// Parses a node sample. Throws a [RuntimeException] if the line is malformed.
     static NodeSample sighting(String line) {
         var json = JsonParser.parseString(line).getAsJsonObject();
         return new NodeSample(
@@ -55,7 +55,7 @@ final class RunFileLines {
         return json.toString();
     }
 
-    /// @param endNanos of the run, for a fault whose end was not recorded
+    /// @param endNanos the end of the run, used if the fault's end was not recorded
     static FaultBand band(Op fault, long endNanos) {
         var told = told(fault);
         var completion = fault.completion();

@@ -43,7 +43,7 @@ final class RunFiles {
         this.endNanos = endNanos;
     }
 
-    /// Goes once through the history of a folder.
+    /// Scans the history in a folder once.
     static RunFiles in(Path folder) throws IOException {
         var faults = new ArrayList<Event>();
         var workloads = new TreeMap<String, Long>();
@@ -65,12 +65,12 @@ final class RunFiles {
         return eventsByWorkload.keySet();
     }
 
-    /// Of the workload that has most.
+    /// Returns the number of events of the largest workload.
     long eventsMax() {
         return eventsByWorkload.values().stream().mapToLong(Long::longValue).max().orElse(0);
     }
 
-    /// The events of one workload and the faults.
+    /// Loads one workload's events together with the faults.
     RunHistory of(String workload) throws IOException {
         var events = new ArrayList<>(faultEvents);
         HistoryFile.forEach(
@@ -105,7 +105,7 @@ final class RunFiles {
                 faults().stream().map(fault -> RunFileLines.of(fault, endNanos)).toList());
     }
 
-    /// In order of time; none if the folder has none.
+    /// Returns the node samples in time order; empty if the folder has none.
     List<NodeSample> sightings() throws IOException {
         var file = folder.resolve(SIGHTINGS);
         if (!Files.exists(file)) {
@@ -120,8 +120,10 @@ final class RunFiles {
         }
     }
 
-    /// @param calls of all workloads
-    /// @param excerpts what anomalies are made of
+    /// The data for the report.
+    ///
+    /// @param calls the calls of all workloads
+    /// @param excerpts the events that make up the anomalies
     record Shown(CallTable calls, Excerpts excerpts) {}
 
     Shown shown(Collection<Anomaly> anomalies) throws IOException {

@@ -35,14 +35,14 @@ final class RunFolder {
 
     private RunFolder() {}
 
-    /// `<utc>-<seed>`.
+    /// Returns the folder's name, `<utc>-<seed>`.
     static String name(Instant begin, long seed) {
         return UTC.format(begin) + "-" + seed;
     }
 
-    /// What a run was.
+    /// The description of a run.
     ///
-    /// @param capabilities nemeses: an empty text, or why they were left out
+    /// @param capabilities for each nemesis, the reason why it was skipped, or the empty string
     record About(String name, Map<String, String> facts, Map<String, String> capabilities) {
 
         About {
@@ -70,7 +70,7 @@ final class RunFolder {
         Files.writeString(folder.resolve(TEST), JSON.toJson(json) + "\n");
     }
 
-    /// What is known of a folder that may have nothing but a history.
+    /// Reads a run's description. The folder may contain only a history.
     static About read(Path folder) throws IOException {
         var facts = new LinkedHashMap<String, String>();
         var capabilities = new TreeMap<String, String>();
@@ -147,8 +147,9 @@ final class RunFolder {
         return json;
     }
 
-    /// The verdicts on the run as a whole, as they were reached then: a history does not show them
-    /// again. Unknown for a run that was killed before; none for a history from elsewhere.
+    /// Reads the stored verdicts on the run as a whole, which cannot be recomputed from the
+    /// history. Returns an unknown verdict for a run that was killed early, and none for a history
+    /// from elsewhere.
     static List<ScopedVerdict> runJudgements(Path folder) throws IOException {
         var file = folder.resolve(RESULTS);
         if (!Files.exists(file)) {

@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What the command line asked for, checked and completed.
+/// The validated command-line options, with defaults filled in.
 ///
-/// @param nemeses names; families or single ones
-/// @param pace the name of the faults' pace
-/// @param endpoints of somebody's own cluster; none for a throw-away one
-/// @param settings of the nodes
-/// @param folder of the run
+/// @param nemeses the names of families or of single nemeses
+/// @param pace the name of the [FaultPace]
+/// @param endpoints the addresses of a user's cluster; empty for a disposable cluster
+/// @param settings the nodes' settings
+/// @param folder the run's folder
 record RunOptions(
         List<String> workloads,
         List<String> nemeses,
@@ -46,7 +46,7 @@ record RunOptions(
         return RunPlan.Timing.of(time, FaultPace.named(pace).orElseThrow());
     }
 
-    /// The command that does it again.
+    /// Returns the command line that repeats this run.
     String command() {
         var words = new ArrayList<String>();
         words.add("bin/mainstay torture --seed " + seed);

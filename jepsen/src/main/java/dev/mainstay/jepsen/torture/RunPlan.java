@@ -7,11 +7,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
-/// What a [RunDriver] is to do.
+/// The input of a [RunDriver].
 ///
-/// @param prefix of all keys
-/// @param seed of all choices
-/// @param members whether the nodes at these endpoints hold the same; asked once all is at rest
+/// @param prefix the prefix of all keys
+/// @param seed the seed of all random choices
+/// @param members compares the data of the nodes at the given endpoints; called once the cluster is
+///   idle
 record RunPlan(
         List<Workload> workloads,
         List<Nemesis> nemeses,
@@ -41,14 +42,14 @@ record RunPlan(
                 members);
     }
 
-    /// How long things take.
+    /// The durations of a run.
     ///
-    /// @param total from the first call of a worker to the last one
-    /// @param recovery how long before the end the last fault is healed
-    /// @param serving within this time after the last fault every node must serve
-    /// @param call from the start of a call to its end
-    /// @param finish for the last words of the workloads
-    /// @param pace of the faults
+    /// @param total the time from the workers' first call to their last
+    /// @param recovery the fault-free time at the end of the run
+    /// @param serving the time after the last fault within which every node must serve
+    /// @param call the time limit of a call
+    /// @param finish the time limit of the workloads' final reads
+    /// @param pace the pace of the faults
     record Timing(
             Duration total,
             Duration recovery,

@@ -34,21 +34,22 @@ final class RunReview {
         this.out = out;
     }
 
-    /// What came out.
+    /// The verdicts and totals of a run.
     record Result(List<ScopedVerdict> judgements, long operations, long faults) {
 
         boolean isValid() {
             return judgements.stream().allMatch(judgement -> judgement.verdict().isValid());
         }
 
-        /// A run with one broken promise is invalid, whatever else is not known.
+        /// Returns the overall verdict. One violation makes a run invalid, even if other verdicts
+        /// are unknown.
         private String word() {
             var isInvalid =
                     judgements.stream().anyMatch(j -> j.verdict().outcome() == Outcome.INVALID);
             return isValid() ? "VALID" : isInvalid ? "INVALID" : "UNKNOWN";
         }
 
-        /// The last line of the command.
+        /// Returns the last line that the command prints.
         String summary(String seed) {
             return String.format(
                     Locale.ROOT,
@@ -60,8 +61,8 @@ final class RunReview {
         }
     }
 
-    /// @param ofRun verdicts on the run as a whole
-    /// @param shownIn where results and the page go; nowhere if empty
+    /// @param ofRun the verdicts on the run as a whole
+    /// @param shownIn the folder for the results and the report; if empty, neither is written
     Result review(List<ScopedVerdict> ofRun, List<Workload> workloads, Optional<Path> shownIn)
             throws IOException, InterruptedException {
         var runFiles = RunFiles.in(folder);
@@ -87,8 +88,8 @@ final class RunReview {
         return new Result(List.copyOf(judgements), shown.calls().size(), bands.size());
     }
 
-    /// Whatever one workload was told holds for the strict reads of all, and a majority that serves
-    /// one serves all.
+    /// Runs the checks that span workloads: a revision that one workload saw binds the strict reads
+    /// of all, and a majority that serves one workload serves all.
     private List<ScopedVerdict> ofAllWorkloads() throws IOException {
         long begin = System.nanoTime();
         var floor = new RevisionFloor.Pass();

@@ -4,17 +4,19 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Ctrl-C and SIGTERM: the first one asks a run to come to its end, the second ends the program.
+/// Handles Ctrl-C and SIGTERM: the first signal stops the run gracefully, and the second ends the
+/// program.
 ///
-/// A shutdown hook would be too late: those of the arena kill the nodes at the same time. What Java
-/// has for it is not part of its interface, hence by name; where it is missing, the hooks remain.
+/// A shutdown hook would be too late, because the arena's hooks kill the nodes at the same time.
+/// `sun.misc.Signal` is not a public API, so it is called by reflection; if it is missing, only the
+/// hooks run.
 final class Signals {
 
     private static final int INTERRUPTED = 130;
 
     private Signals() {}
 
-    /// @param first runs on a thread of the JVM: be quick
+    /// @param first runs on a JVM thread at the first signal, and must return quickly
     static void onInterrupt(Runnable first) {
         var count = new AtomicInteger();
         Runnable action =
@@ -51,7 +53,7 @@ final class Signals {
                 | InstantiationException
                 | IllegalAccessException
                 | InvocationTargetException e) {
-            // As before: the hooks clean up, and the run is not judged.
+            // Without a handler, the shutdown hooks clean up and the run is not checked.
             assert e != null;
         }
     }

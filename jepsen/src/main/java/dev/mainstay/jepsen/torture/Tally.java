@@ -18,12 +18,12 @@ final class Tally implements Consumer<Event> {
     private final LongAdder fail = new LongAdder();
     private final LongAdder info = new LongAdder();
     private final AtomicLong faults = new AtomicLong();
-    // By their number.
+    // The names of the active faults, by fault number.
     private final Map<Long, String> open = new ConcurrentSkipListMap<>();
     private final Map<String, LongAdder> okByWorkload = new ConcurrentSkipListMap<>();
 
-    /// @param ok acknowledged operations
-    /// @param info unknown ones
+    /// @param ok the acknowledged operations
+    /// @param info the operations with an unknown outcome
     record Counts(long ok, long fail, long info, long faults) {
 
         long operations() {
@@ -61,7 +61,7 @@ final class Tally implements Consumer<Event> {
         return new Counts(ok.sum(), fail.sum(), info.sum(), faults.get());
     }
 
-    /// The faults under way.
+    /// Returns the names of the active faults.
     List<String> openFaults() {
         return new ArrayList<>(open.values());
     }

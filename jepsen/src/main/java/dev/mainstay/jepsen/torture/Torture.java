@@ -50,7 +50,7 @@ final class Torture {
     void stop() {
         var runner = running.get();
         if (runner == null) {
-            // Nothing to judge yet: the hooks clean up.
+            // There is no history to check yet. The shutdown hooks clean up.
             Thread.ofPlatform().start(() -> System.exit(130));
         } else {
             out.println(
@@ -86,7 +86,7 @@ final class Torture {
         return result;
     }
 
-    /// A line of its own, for those who look for its beginning.
+    /// Returns the line that says whether the mutant was caught. Callers match on its beginning.
     static String sentence(Mutant mutant, Collection<ScopedVerdict> judgements) {
         return EarlyChecker.confirmed(judgements, mutant.anomalies())
                         .map(anomaly -> "convicted of " + anomaly)
@@ -124,7 +124,7 @@ final class Torture {
         RunDriver.Ran on(Arena arena) throws IOException, InterruptedException, Refused;
     }
 
-    /// Does the job and closes the arena. What the run found stands, whatever is left lying about.
+    /// Runs the job and closes the arena. A failed cleanup does not discard the run's findings.
     static RunDriver.Ran closing(Arena open, Job job)
             throws IOException, InterruptedException, Refused {
         RunDriver.@Nullable Ran ran = null;
@@ -142,7 +142,7 @@ final class Torture {
     private RunDriver.Ran onTheirs(List<Workload> workloads)
             throws IOException, InterruptedException, Refused {
         var timing = options.timing();
-        // Theirs may hold keys of any name, also of a run with a folder of the same one.
+        // A user's cluster may hold any keys, even from a run whose folder has the same name.
         var number = ThreadLocalRandom.current().nextInt(1 << 16);
         var prefix =
                 "%s%s-%04x/"
@@ -199,7 +199,7 @@ final class Torture {
     private RunDriver.Ran run(Arena arena, RunPlan task)
             throws IOException, InterruptedException, Refused {
         tellLeftOut(arena, task.nemeses());
-        // Already now: a run that is killed is known by it.
+        // Written early, so that a killed run can be recognized.
         RunFolder.write(options.folder(), about(Map.of()));
         var runner = new RunDriver(arena, task, options.folder());
         running.set(runner);
@@ -210,7 +210,8 @@ final class Torture {
         }
     }
 
-    /// A run without the faults that were asked for must not pass for one with them.
+    /// Prints the skipped nemeses, and refuses the run if none remains: it must not pass for a run
+    /// with faults.
     private void tellLeftOut(Arena arena, List<Nemesis> nemeses) throws Refused {
         int possible = 0;
         for (var nemesis : nemeses) {
@@ -263,7 +264,7 @@ final class Torture {
         return options.isOwnCluster() ? options.nodes() : options.endpoints().size();
     }
 
-    /// The product's jars must be those of the present sources.
+    /// Rebuilds the product's jars if the sources have changed.
     private static void build() throws IOException, Refused {
         var ran = ExternalCommand.run(List.of(program(), "--version"), BUILD);
         if (!ran.succeeded()) {
@@ -279,7 +280,7 @@ final class Torture {
         return ask(program(), "--version");
     }
 
-    /// Which release of a library the nodes run with, by the name of its file; empty if not known.
+    /// Returns a library's version from the name of its jar, or the empty string if it is unknown.
     static String release(Path libraries, String name) {
         var file = Pattern.compile(Pattern.quote(name) + "-(\\d.*)\\.jar");
         try (var files = Files.list(libraries)) {
@@ -297,7 +298,8 @@ final class Torture {
         return Path.of(System.getProperty("mainstay.home", "")).toAbsolutePath();
     }
 
-    /// What a program says; empty if it is not there or fails: nothing depends on it.
+    /// Returns a program's output, or the empty string if it is missing or fails. The output is
+    /// only informational.
     private static String ask(String... line) {
         try {
             var ran = ExternalCommand.run(List.of(line), LOOK_UP);
@@ -307,7 +309,8 @@ final class Torture {
         }
     }
 
-    /// What this machine allows, and what of the wished could be done.
+    /// Lists this machine's capabilities and the requested nemeses, each with its obstacle if it
+    /// has one.
     private Map<String, String> capabilities(RunDriver.Ran ran) {
         var capabilities = new LinkedHashMap<String, String>();
         if (options.isOwnCluster()) {

@@ -175,7 +175,7 @@ final class TortureCommand implements Callable<Integer> {
         }
         var about = RunFolder.read(ofRun);
         if (about.fact("topology").startsWith("[")) {
-            // Endpoints of somebody else's cluster: judged as it was then.
+            // The run used a user's cluster, so check it with the same workload variants.
             known.replaceAll(Workload::harmless);
         }
         var result =
@@ -319,7 +319,7 @@ final class TortureCommand implements Callable<Integer> {
         };
     }
 
-    /// Those of the mutant first: the command line wins.
+    /// Merges the mutant's settings with those of the command line, which take precedence.
     private Map<String, String> checkedSettings(Optional<Mutant> planted) {
         var all = new LinkedHashMap<String, String>();
         planted.ifPresent(bug -> all.putAll(bug.settings()));
@@ -334,7 +334,7 @@ final class TortureCommand implements Callable<Integer> {
             requireEmpty(folder);
             return folder.toAbsolutePath().normalize();
         }
-        // A package has a folder for them that is not its own.
+        // An installed package keeps runs outside its own directory.
         var runs = System.getProperty("mainstay.runs");
         var parent =
                 runs == null
@@ -345,7 +345,7 @@ final class TortureCommand implements Callable<Integer> {
         return parent.resolve(RunFolder.name(Instant.now(), number));
     }
 
-    /// Earlier runs are left alone.
+    /// Refuses a non-empty folder, so that earlier runs are never overwritten.
     private static void requireEmpty(@Nullable Path wished) throws IOException, Refused {
         if (wished == null || !Files.exists(wished)) {
             return;

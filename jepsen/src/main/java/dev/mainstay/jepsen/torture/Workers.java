@@ -17,9 +17,9 @@ final class Workers {
     private final List<Thread> threads = new ArrayList<>();
     private final Queue<String> problems = new ConcurrentLinkedQueue<>();
 
-    /// Puts a worker to work.
+    /// Starts a worker's thread.
     ///
-    /// @param workload its name, for what is said of it
+    /// @param workload the workload's name, for messages
     void start(String workload, Worker worker) {
         var thread =
                 Thread.ofVirtual()
@@ -32,7 +32,7 @@ final class Workers {
     private void work(String workload, Worker worker) {
         try (worker) {
             long interval = (long) (1e9 / worker.stepsPerSecond());
-            // Not all at once.
+            // Staggers the workers' first steps.
             long next =
                     System.nanoTime() + ThreadLocalRandom.current().nextLong(Math.max(1, interval));
             while (!stop.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
@@ -48,8 +48,8 @@ final class Workers {
         }
     }
 
-    /// Lets everybody end their step, and interrupts those who have not after a while. Answers what
-    /// went wrong with the workers since the start.
+    /// Lets every worker finish its step, and interrupts those that take too long. Returns all
+    /// worker problems since the start.
     List<String> stop(Duration patience) throws InterruptedException {
         stop.countDown();
         long deadline = System.nanoTime() + patience.toNanos();
@@ -57,7 +57,7 @@ final class Workers {
             thread.join(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
         }
         for (var thread : threads) {
-            // The cluster is whole, and every call has a time limit.
+            // The cluster is healed and every call has a time limit, so the step must end.
             if (thread.isAlive() && !thread.join(patience)) {
                 problems.add("a call never ended: " + thread.getName());
             }

@@ -18,15 +18,15 @@ import java.util.concurrent.TimeUnit;
 /// time, because two would not fit in memory.
 final class WorkloadChecks {
 
-    // Two of this size have half of the heap that the command gives itself.
+    // Two histories with this many events fill half of the command's heap.
     private static final long EVENTS_OF_TWO = 800_000;
-    // With one at a time, what clients call in this time still fits: 100 calls a second each, and
-    // measured 700 bytes a call.
+    // The run length whose history fits in a gigabyte when workloads are checked one at a time: 100
+    // calls a second per workload, at a measured 700 bytes a call.
     private static final long SECONDS_PER_GIGABYTE = 7_200;
 
     private WorkloadChecks() {}
 
-    /// How long a run may be of which the history can still be judged.
+    /// Returns the length of the longest run whose history can be checked in this heap.
     static long secondsMax(long heapBytes) {
         return Math.round(SECONDS_PER_GIGABYTE * (heapBytes / (double) (1 << 30)));
     }

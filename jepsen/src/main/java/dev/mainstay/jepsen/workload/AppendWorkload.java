@@ -96,7 +96,7 @@ final class AppendWorkload implements Workload {
     /// A list as one revision held it.
     private record Version(List<Long> elements, long modRevision) {}
 
-    /// One transaction, tried again while others are faster: an attempt that lost had no effect.
+    /// One transaction, retried after conflicts. An attempt that lost a conflict had no effect.
     private record Body(WorkloadScope place, Database database, List<Step> steps) {
 
         Done run() throws InterruptedException {
@@ -109,7 +109,7 @@ final class AppendWorkload implements Workload {
             return Done.declined(CONFLICT);
         }
 
-        /// Empty if others were faster.
+        /// Makes one attempt. Returns empty after a conflict.
         private Optional<Done> attempt() throws InterruptedException {
             Map<Long, Version> state = new LinkedHashMap<>();
             long revision;
@@ -160,7 +160,8 @@ final class AppendWorkload implements Workload {
                             .toArray(Operation[]::new);
             TransactionResult result;
             do {
-                // Lost: an attempt without an answer read what was compacted since.
+                // The details are lost if an unanswered attempt read a revision that has since been
+                // compacted.
                 result = database.transaction(Transaction.of(gets));
             } while (result.detailsLost());
             for (var i = 0; i < gets.length; i++) {
@@ -206,7 +207,7 @@ final class AppendWorkload implements Workload {
         }
     }
 
-    /// Reads all keys that ever were, the newest ones at every node.
+    /// Reads every key ever used, and the live keys on every node.
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
         var scope = new WorkloadScope(site, name());

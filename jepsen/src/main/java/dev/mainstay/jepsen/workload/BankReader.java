@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Reads all accounts again and again, from one node or from whichever leads. A new connection is a
-/// new client: only one connection promises that time goes forwards.
+/// Reads all accounts repeatedly, from one node or from the current leader. Each new connection
+/// counts as a new client, because reads are monotonic only within a connection.
 final class BankReader implements Worker {
 
     private static final FailedCalls NO_LEADER =
@@ -45,7 +45,8 @@ final class BankReader implements Worker {
                 scope, tables, CallMetadata.NOTHING.withMode("strict"), link, perSecond);
     }
 
-    /// In the mode that is the default there, which promises at least as much.
+    /// Creates a reader in the node's default read mode, which guarantees at least as much as
+    /// `local`.
     static BankReader local(WorkloadScope scope, BankTables tables, int node, double perSecond) {
         var link = SqlLink.toNode(scope.site(), node);
         return new BankReader(scope, tables, WorkloadScope.at(node, "local"), link, perSecond);
@@ -61,7 +62,7 @@ final class BankReader implements Worker {
         var _ = read();
     }
 
-    /// Answers the versions; empty if it failed.
+    /// Reads all accounts and returns their versions, or empty if the read failed.
     Optional<List<Long>> read() throws InterruptedException {
         return ask("read", this::seen, seen -> ReplyEvents.tree(seen.balances(), seen.versions()))
                 .map(BankTables.Seen::versions);
@@ -76,7 +77,7 @@ final class BankReader implements Worker {
         return seen;
     }
 
-    /// All transfers that the node has.
+    /// Reads all transfers that the node has.
     Optional<List<Object>> ledger() throws InterruptedException {
         return ask("ledger", () -> link.run(tables::ledger), rows -> rows);
     }

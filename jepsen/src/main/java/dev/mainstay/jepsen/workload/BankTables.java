@@ -16,13 +16,13 @@ final class BankTables {
     private final String ledger;
 
     BankTables(WorkloadTarget site) {
-        // Short enough for a name, whatever the run's keys begin with.
+        // A hash keeps the table names short, however long the run's prefix is.
         var run = Integer.toHexString(site.prefix().hashCode());
         this.accounts = "torture_accounts_" + run;
         this.ledger = "torture_ledger_" + run;
     }
 
-    /// A transfer as it was wished.
+    /// A requested transfer.
     record Order(long id, int from, int to, long amount) {
 
         Object tree(@Nullable Long fromVersion, @Nullable Long toVersion) {
@@ -30,7 +30,7 @@ final class BankTables {
         }
     }
 
-    /// Also after a try of which the outcome is unknown.
+    /// Creates the tables. Safe to repeat after an attempt with an unknown outcome.
     boolean create(Connection connection, int size, long opening) throws SQLException {
         drop(connection);
         try (var statement = connection.createStatement()) {
@@ -64,9 +64,9 @@ final class BankTables {
         }
     }
 
-    /// Answers the order's tree with both versions.
+    /// Executes a transfer, and returns its history value with both new versions.
     ///
-    /// @param locksFirst whether the new balances are counted here, from rows that were locked
+    /// @param locksFirst true to lock the rows and compute the new balances in the client
     Object transfer(Connection connection, Order order, boolean locksFirst) throws SQLException {
         long fromVersion;
         long toVersion;

@@ -34,7 +34,7 @@ final class BankWorkload implements Workload {
         this(false);
     }
 
-    /// @param isTidy whether the tables are dropped at the end
+    /// @param isTidy true to drop the tables at the end
     private BankWorkload(boolean isTidy) {
         this.isTidy = isTidy;
     }
@@ -109,7 +109,7 @@ final class BankWorkload implements Workload {
                         done -> ReplyEvents.ok(done, 0));
     }
 
-    /// What the leader shows must come to every node; then each shows its ledger.
+    /// Waits until every node has caught up with the leader, then reads each node's ledger.
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
         var scope = new WorkloadScope(site, name());

@@ -83,7 +83,7 @@ final class CounterWorkload implements Workload {
         }
     }
 
-    /// One client. For one thread.
+    /// One client, used by one thread.
     private final class CounterClient {
 
         private final WorkloadScope scope;
@@ -128,7 +128,7 @@ final class CounterWorkload implements Workload {
             return scope.key("additions/" + counter + "/");
         }
 
-        /// @param isRaw without the SDK, and with time-outs so short that some come too early
+        /// @param isRaw true to bypass the SDK, with timeouts so short that some attempts expire
         private void add(boolean isRaw) throws InterruptedException {
             TransactionId transaction;
             try {
@@ -153,7 +153,7 @@ final class CounterWorkload implements Workload {
             if (isDone.isPresent()) {
                 remember(addition);
             } else {
-                // Also what certainly failed: the store must say so too.
+                // Definite failures are resolved too, because the store must confirm them.
                 unknown.addLast(addition);
             }
         }
@@ -171,7 +171,7 @@ final class CounterWorkload implements Workload {
                     .revision();
         }
 
-        /// Sends it to one node after the other until one answers.
+        /// Sends the addition to one node after another until one responds.
         private long addRaw(Addition addition) {
             var at = random.nextInt(nodes.size());
             for (var attempt = 0; ; attempt++) {
@@ -187,7 +187,8 @@ final class CounterWorkload implements Workload {
             }
         }
 
-        /// A refusal of a later attempt says nothing about an earlier one.
+        /// Turns a retry's error into an unknown outcome, because an earlier attempt may have
+        /// succeeded.
         private static StatusRuntimeException unknown(StatusRuntimeException e, int attempt) {
             return attempt == 0
                     ? e
@@ -236,7 +237,7 @@ final class CounterWorkload implements Workload {
                     .build();
         }
 
-        /// Sends again what was acknowledged before.
+        /// Resends an acknowledged addition.
         private void repeat() throws InterruptedException {
             var addition = oneOf(acknowledged);
             if (addition.isEmpty()) {
@@ -272,7 +273,7 @@ final class CounterWorkload implements Workload {
             }
         }
 
-        /// Asks until it is known; it goes back to the others if it is not.
+        /// Queries the addition's outcome, and requeues the addition if the query fails.
         private void resolve(Addition addition) throws InterruptedException {
             if (outcome(addition).isEmpty()) {
                 unknown.addLast(addition);

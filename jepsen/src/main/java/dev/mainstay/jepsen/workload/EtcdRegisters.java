@@ -7,8 +7,8 @@ import dev.mainstay.client.proto.RangeResponse;
 import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.util.Optional;
 
-/// Registers as etcd's clients use them: one node's etcd API, without ids and second tries. For one
-/// thread.
+/// Reads and writes registers as etcd's clients do: through one node's etcd API, without
+/// transaction ids or retries. Used by one thread.
 final class EtcdRegisters implements AutoCloseable {
 
     private final WorkloadScope scope;
@@ -23,7 +23,7 @@ final class EtcdRegisters implements AutoCloseable {
         api = new RawNode(scope.site().endpoints().get(node));
     }
 
-    /// A default read: linearizable.
+    /// Reads a key in etcd's default mode, which is linearizable.
     Optional<RangeResponse> read(long key) throws InterruptedException {
         var request = RangeRequest.newBuilder().setKey(name(key)).build();
         return client.read(
@@ -36,7 +36,7 @@ final class EtcdRegisters implements AutoCloseable {
                                 found.getHeader().getRevision()));
     }
 
-    /// Whether the put was acknowledged.
+    /// Puts a value, and returns true if the put was acknowledged.
     boolean write(long key, long value) throws InterruptedException {
         var tree = ReplyEvents.tree(key, value);
         var request =

@@ -25,18 +25,20 @@ record FailedCalls(Event.Type type, OpFailure failure) {
     }
 
     static FailedCalls ofWrite(MainstayException e) {
-        // A node with damaged state does not say when it noticed.
+        // A data-loss error does not say whether the node noticed the damage before or after the
+        // write.
         var isUnknown = e.isMaybeCommitted() || e instanceof DataLossException || isPlain(e);
         return new FailedCalls(
                 isUnknown ? Event.Type.INFO : Event.Type.FAIL, new OpFailure(kind(e), text(e)));
     }
 
-    /// A raw call that only looks.
+    /// Classifies a failed raw gRPC read.
     static FailedCalls ofRead(Status status) {
         return new FailedCalls(Event.Type.FAIL, new OpFailure(kind(status), text(status)));
     }
 
-    /// A raw call: certain only if the store itself decided against it.
+    /// Classifies a failed raw gRPC write. The failure is definite only if the store itself
+    /// rejected the write.
     static FailedCalls ofWrite(Status status) {
         var kind = kind(status);
         var isCertain = kind == OpFailure.Kind.REFUSED || kind == OpFailure.Kind.OVERLOAD;
@@ -44,8 +46,8 @@ record FailedCalls(Event.Type type, OpFailure failure) {
                 isCertain ? Event.Type.FAIL : Event.Type.INFO, new OpFailure(kind, text(status)));
     }
 
-    /// A transaction over SQL: unknown only if its connection, or the leader, was lost while it was
-    /// being committed. Throws for what no correct client should be told.
+    /// Classifies a failed SQL transaction. Its outcome is unknown only if the connection or the
+    /// leader was lost during the commit. Throws for errors that a correct client should never get.
     static FailedCalls ofSql(SQLException e, boolean isCommitting) {
         var state = String.valueOf(e.getSQLState());
         var kind =
@@ -64,23 +66,24 @@ record FailedCalls(Event.Type type, OpFailure failure) {
                 new OpFailure(kind, state + ": " + shortened(e.getMessage())));
     }
 
-    /// The same of a call that changes nothing.
+    /// Returns this failure as that of a read, which certainly had no effect.
     FailedCalls ofRead() {
         return new FailedCalls(Event.Type.FAIL, failure);
     }
 
-    /// The same of a call that was made before, and may have had its effect then.
+    /// Returns this failure with an unknown outcome, because an earlier attempt may have taken
+    /// effect.
     FailedCalls maybeDone() {
         return new FailedCalls(Event.Type.INFO, failure);
     }
 
-    /// Whoever made the call may make it again at once.
+    /// Returns true if the caller may retry at once.
     boolean isConflict() {
         return failure.kind() == OpFailure.Kind.CONFLICT
                 || failure.kind() == OpFailure.Kind.REFUSED;
     }
 
-    /// The call's thread was interrupted: the run is over.
+    /// Classifies a call whose thread was interrupted because the run is over.
     static FailedCalls interrupted(boolean isRead) {
         return new FailedCalls(
                 isRead ? Event.Type.FAIL : Event.Type.INFO,
@@ -98,7 +101,7 @@ record FailedCalls(Event.Type type, OpFailure failure) {
         };
     }
 
-    /// A status that the SDK has no type for.
+    /// Returns true if the SDK has no specific exception type for the status.
     private static boolean isPlain(MainstayException e) {
         return e.getClass() == MainstayException.class;
     }

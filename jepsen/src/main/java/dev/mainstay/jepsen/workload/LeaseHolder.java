@@ -29,7 +29,8 @@ final class LeaseHolder {
     private static final int TTL_MAX = 4;
     private static final int RENEWALS_MAX = 8;
     private static final int REVOKES_PERCENT = 30;
-    // A lease that is never gone is given up: the looks so far convict it.
+    // The client abandons a lease that has not expired after this long. The reads so far already
+    // prove the violation.
     private static final Duration PATIENCE = Duration.ofSeconds(40);
 
     private enum Phase {
@@ -103,7 +104,7 @@ final class LeaseHolder {
         }
     }
 
-    /// Unlike those of other runs on the same cluster.
+    /// Returns a lease id that differs from those of other runs on the same cluster.
     private long id() {
         return (scope.site().seed() * 1_000_003 + scope.site().prefix().hashCode()) << 24 >>> 1
                 | lease;
@@ -146,7 +147,7 @@ final class LeaseHolder {
         }
     }
 
-    /// Whether its key may still be there.
+    /// Reads the lease's key, and returns true if it may still exist.
     private boolean readKey() throws InterruptedException {
         var node = random.nextInt(nodes.size());
         var found =
@@ -185,7 +186,7 @@ final class LeaseHolder {
                                         ReplyEvents.tree(lease, Math.max(0, answer.getTTL())), 0));
     }
 
-    /// One exchange over a stream of its own.
+    /// Sends one keep-alive on a new stream, and waits for the response.
     private LeaseKeepAliveResponse keepAliveOnce(RawNode node) throws InterruptedException {
         var result = new CompletableFuture<LeaseKeepAliveResponse>();
         var requests = node.leaseStreams().leaseKeepAlive(new FirstAnswer(result));

@@ -58,7 +58,7 @@ final class LeaseWorkload implements Workload {
         return workers;
     }
 
-    /// Takes down who leads, as one node knows it.
+    /// Creates a worker that records the leader and term that one node reports.
     private static Worker termWatcher(WorkloadScope scope, int node) {
         var client = scope.client();
         var database = scope.pinned(node).withTimeout(TERM_TIMEOUT);
@@ -84,7 +84,7 @@ final class LeaseWorkload implements Workload {
 
     @Override
     public void finish(WorkloadTarget site) {
-        // Every lease was looked at until it was gone, or runs out unseen.
+        // No final reads: each lease was read until it was gone, or expires unobserved.
     }
 
     @Override

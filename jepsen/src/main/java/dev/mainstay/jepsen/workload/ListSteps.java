@@ -24,7 +24,7 @@ final class ListSteps {
         }
     }
 
-    /// The steps of one transaction.
+    /// Generates the steps of one transaction.
     List<Step> next(RandomGenerator random) {
         List<Step> steps = new ArrayList<>();
         for (var i = random.nextInt(OPERATIONS_MAX); i >= 0; i--) {
@@ -34,12 +34,12 @@ final class ListSteps {
         return steps;
     }
 
-    /// They may or may not have been done.
+    /// Notes that the outcome of these steps is unknown.
     void unknown(List<Step> steps) {
         steps.forEach(step -> keys.unknown(step.key()));
     }
 
-    /// All keys that ever were.
+    /// Returns every key used so far.
     List<Long> allKeys() {
         return keys.all();
     }
@@ -48,7 +48,7 @@ final class ListSteps {
         return keys.newest(1);
     }
 
-    /// As a history has them, before the answer.
+    /// Returns the steps as the value of an invocation, without read results.
     static Object asked(List<Step> steps) {
         List<Object> tree = new ArrayList<>();
         for (var step : steps) {

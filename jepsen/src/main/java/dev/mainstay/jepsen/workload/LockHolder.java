@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Takes a lock again and again, writes under its token, and gives it up or loses it; then writes
-/// under the old token all the same, which must not succeed once another has it. One thread.
+/// A client that repeatedly acquires a lock, writes under its fencing token, and releases or loses
+/// the lock. It then writes under the old token, which must fail once another client holds the
+/// lock. Used by one thread.
 final class LockHolder {
 
     private static final Duration TTL = Duration.ofSeconds(3);
@@ -29,7 +30,8 @@ final class LockHolder {
     private @Nullable Held held;
     private long writes;
 
-    /// Negative once it is given up: so many writes with the old token are still to come.
+    /// The writes left under the lock. After the release it is negative, and counts the remaining
+    /// writes with the stale token.
     private int writesLeft;
 
     private record Held(Lease lease, Lock lock) {}
@@ -109,7 +111,7 @@ final class LockHolder {
                                         : ReplyEvents.differs());
     }
 
-    /// By release, by revoking its lease, or by letting that run out.
+    /// Gives up the lock by releasing it, revoking its lease, or letting the lease expire.
     private void giveUp(Held mine) throws InterruptedException {
         var tree = ReplyEvents.tree(number, mine.lock().token());
         switch (random.nextInt(3)) {

@@ -34,7 +34,7 @@ final class RawNode implements AutoCloseable {
                 .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /// For streams: without deadline.
+    /// Returns a stub for streams, without a deadline.
     LeaseGrpc.LeaseStub leaseStreams() {
         return LeaseGrpc.newStub(channel());
     }
@@ -43,8 +43,8 @@ final class RawNode implements AutoCloseable {
         return WatchGrpc.newStub(channel());
     }
 
-    /// gRPC waits up to two minutes before it tries a lost connection again; a node that is back
-    /// must not wait for that.
+    /// Returns the channel with its backoff reset. gRPC would wait up to two minutes before
+    /// reconnecting to a restarted node.
     private ManagedChannel channel() {
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             channel.resetConnectBackoff();

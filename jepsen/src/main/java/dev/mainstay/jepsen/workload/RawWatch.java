@@ -18,8 +18,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// A watch at one node without the SDK, which would hide what comes twice. gRPC's threads fill the
-/// queue, one other thread does the rest.
+/// A watch on one node without the SDK, which would hide duplicate events. gRPC's threads fill the
+/// queue, and one other thread does everything else.
 final class RawWatch implements WatchSource {
 
     private final WorkloadScope scope;
@@ -76,7 +76,7 @@ final class RawWatch implements WatchSource {
         return createdRevision;
     }
 
-    /// Puts what comes into the queue, on gRPC's threads, one at a time.
+    /// Queues the responses. gRPC's threads call it one at a time.
     private final class Answers implements StreamObserver<WatchResponse> {
 
         @Override
@@ -109,7 +109,7 @@ final class RawWatch implements WatchSource {
         }
     }
 
-    /// Neighbours of one revision belong together.
+    /// Groups adjacent events by revision.
     private Answer answer(List<Event> events) {
         List<Object> batches = new ArrayList<>();
         List<Object> batch = new ArrayList<>();

@@ -39,7 +39,7 @@ final class ReadsTables {
         return "drop table if exists %s, %s".formatted(count, keys);
     }
 
-    /// Answers which write it is.
+    /// Writes a key, and returns the write's sequence number.
     long put(Connection connection, long key, long value) throws SQLException {
         long n = number(connection, "update %s set n = n + 1 returning n".formatted(count));
         var upsert =
@@ -52,8 +52,8 @@ final class ReadsTables {
 
     /// All keys as one statement saw them.
     ///
-    /// @param count of the writes in that state
-    /// @param rows `[key, value, which write put it]`
+    /// @param count the number of writes in that state
+    /// @param rows `[key, value, sequence number of its write]`
     record Seen(long lsn, long count, List<Object> rows) {}
 
     Seen read(Connection connection) throws SQLException {
@@ -71,14 +71,14 @@ final class ReadsTables {
         return new Seen(known(found.getFirst().get(0)), known(found.getFirst().get(1)), rows);
     }
 
-    /// Of the session's last commit.
+    /// Returns the LSN of the session's last commit.
     static long committedLsn(Connection connection) throws SQLException {
         return number(
                 connection,
                 "select (current_setting('ha.last_commit_lsn')::pg_lsn - '0/0')::bigint");
     }
 
-    /// In milliseconds; -1 if nothing is proven.
+    /// Returns the node's staleness in milliseconds, or -1 if it has no proven bound.
     static long staleness(Connection connection) throws SQLException {
         return number(
                 connection,

@@ -45,8 +45,8 @@ final class ReadsWorkload implements Workload {
     @Override
     public void begin(WorkloadTarget site) {}
 
-    /// Per node one that reads in the modes of nodes; two that write; one session that roams, and
-    /// one that goes from node to node with its token.
+    /// Creates one reader per node, two writers, one SDK session that may use any node, and one
+    /// client that carries its session token from node to node.
     @Override
     public List<Worker> workers(WorkloadTarget site) {
         var scope = new WorkloadScope(site, name());
@@ -70,7 +70,7 @@ final class ReadsWorkload implements Workload {
         return workers;
     }
 
-    /// One client with its name. For one thread.
+    /// One named client, used by one thread.
     private final class ReadsClient {
 
         private final WorkloadScope scope;
@@ -144,7 +144,7 @@ final class ReadsWorkload implements Workload {
             token = Math.max(token, revision);
         }
 
-        /// @param node to which `store` is bound; empty if to none
+        /// @param node the node to which `store` is pinned; empty if it is not pinned
         void write(KeyValueStore store, String node) throws InterruptedException {
             var key = "k" + random.nextInt(KEYS);
             var isDelete = random.nextInt(100) < DELETES_PERCENT;
@@ -162,7 +162,7 @@ final class ReadsWorkload implements Workload {
             done.ifPresent(this::saw);
         }
 
-        /// The SDK keeps the token.
+        /// Reads or writes in an SDK session, which tracks the token itself.
         void useRoaming(Session session) throws InterruptedException {
             if (random.nextInt(3) == 0) {
                 write(session, "");
@@ -172,7 +172,7 @@ final class ReadsWorkload implements Workload {
             }
         }
 
-        /// The token is carried by hand from node to node.
+        /// Reads or writes on a random node, passing the session token explicitly.
         void useAnyNode() throws InterruptedException {
             var node = random.nextInt(scope.site().nodes());
             if (random.nextInt(3) == 0) {

@@ -36,13 +36,14 @@ final class RecordingClient {
         T run() throws InterruptedException;
     }
 
-    /// A call without effect; empty if it failed.
+    /// Runs and records a call that changes nothing. Returns empty if the call failed.
     <T> Optional<T> read(Invocation question, Call<T> call, Function<T, ReplyEvents> reading)
             throws InterruptedException {
         return ask(question, true, call, reading);
     }
 
-    /// A call that changes something; empty if it failed or is unknown.
+    /// Runs and records a call that changes state. Returns empty if the call failed or its outcome
+    /// is unknown.
     <T> Optional<T> write(Invocation question, Call<T> call, Function<T, ReplyEvents> reading)
             throws InterruptedException {
         return ask(question, false, call, reading);
@@ -59,7 +60,7 @@ final class RecordingClient {
         throw new IllegalStateException("no answer at the end, after " + TRIES_MAX + " tries");
     }
 
-    /// What came without being asked for, such as the events of a watch.
+    /// Records data that arrived without a request, such as the events of a watch.
     void saw(Invocation question, long revision) {
         var invoke = invoke(question);
         recorder.ok(invoke, question.value(), question.about().at(revision, 0));

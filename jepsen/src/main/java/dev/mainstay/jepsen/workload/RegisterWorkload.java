@@ -53,7 +53,7 @@ final class RegisterWorkload implements Workload {
         return workers;
     }
 
-    /// Half of its reads use the SDK, half etcd's API.
+    /// Creates a reader that uses the SDK for half of its reads, and etcd's API for the rest.
     private Worker reader(WorkloadScope scope, int node) {
         var client = scope.client();
         var etcd = new EtcdRegisters(scope, client, node);
@@ -72,8 +72,8 @@ final class RegisterWorkload implements Workload {
         return new SteppingWorker(WRITES_PER_SECOND, writer::write, writer.etcd::close);
     }
 
-    /// A third of its writes goes through its node, a third to where the SDK wants, and a third
-    /// uses etcd's API. For one thread.
+    /// A writer that picks evenly among the SDK pinned to its node, the SDK's own routing, and
+    /// etcd's API. Used by one thread.
     private final class Writer {
 
         private final WorkloadScope scope;
@@ -115,7 +115,7 @@ final class RegisterWorkload implements Workload {
         }
     }
 
-    /// One strict read at one node.
+    /// Makes one strict read on one node.
     static Optional<RangeResult> read(
             WorkloadScope scope, RecordingClient client, int node, long key)
             throws InterruptedException {

@@ -8,20 +8,20 @@ import org.jspecify.annotations.Nullable;
 /// How the store's response is recorded in the history.
 sealed interface ReplyEvents {
 
-    /// Done, or seen.
+    /// The call succeeded.
     ///
-    /// @param revision of the answer; 0 if it has none
-    /// @param term of the answer; 0 if it has none
+    /// @param revision the response's revision; 0 if it has none
+    /// @param term the response's term; 0 if it has none
     record Ok(@Nullable Object value, long revision, long term) implements ReplyEvents {}
 
-    /// The store looked and said no: certainly without effect.
+    /// The store rejected the call, so it certainly had no effect.
     record Declined(OpFailure failure) implements ReplyEvents {}
 
     static ReplyEvents ok(@Nullable Object value, long revision) {
         return new Ok(value, revision, 0);
     }
 
-    /// The comparison did not hold.
+    /// Returns the reply for a failed comparison.
     static ReplyEvents differs() {
         return new Declined(
                 new OpFailure(OpFailure.Kind.PRECONDITION, "the comparison did not hold"));
@@ -31,7 +31,7 @@ sealed interface ReplyEvents {
         return new Declined(new OpFailure(kind, why));
     }
 
-    /// A list that may hold nulls, for values of events.
+    /// Builds an event's value: a list that may hold nulls.
     static Object tree(@Nullable Object... items) {
         return Collections.unmodifiableList(Arrays.<@Nullable Object>asList(items));
     }

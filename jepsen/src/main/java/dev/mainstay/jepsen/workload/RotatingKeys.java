@@ -17,19 +17,19 @@ final class RotatingKeys {
         this.callsPerKey = callsPerKey;
     }
 
-    /// A live key, for one call.
+    /// Picks a live key for one call.
     long next(RandomGenerator random) {
         var slot = random.nextInt(calls.length());
         return key(slot, calls.getAndIncrement(slot));
     }
 
-    /// An unknown call: the key is given up sooner.
+    /// Notes a call with an unknown outcome, so that the key is retired sooner.
     void unknown(long key) {
         var slot = (int) (key % calls.length());
         calls.addAndGet(slot, callsPerKey / 8);
     }
 
-    /// The newest `perSlot` keys of each place, the live ones among them.
+    /// Returns the newest `perSlot` keys of each slot, including the live keys.
     List<Long> newest(int perSlot) {
         List<Long> keys = new ArrayList<>();
         for (var slot = 0; slot < calls.length(); slot++) {
@@ -42,7 +42,7 @@ final class RotatingKeys {
         return keys;
     }
 
-    /// All keys ever given.
+    /// Returns every key used so far.
     List<Long> all() {
         return newest(Integer.MAX_VALUE);
     }

@@ -32,7 +32,7 @@ final class RulesTables {
         doctors = SqlText.name(site, "doctors");
     }
 
-    /// What can happen to a family.
+    /// The changes to a parent row and its child rows.
     enum Family {
         ADOPT,
         LEAVE_HOME,
@@ -40,7 +40,7 @@ final class RulesTables {
         COME
     }
 
-    /// The more often named ones are chosen more often.
+    /// The changes to pick from. Repeated entries are picked more often.
     static final List<Family> FAMILY =
             List.of(
                     Family.ADOPT,
@@ -54,7 +54,7 @@ final class RulesTables {
         SqlText.define(site, doctors, statements());
     }
 
-    /// Also after a try of which the outcome is unknown.
+    /// Returns the setup statements, which are safe to repeat after an unknown outcome.
     private String[] statements() {
         return new String[] {
             dropping(),
@@ -89,7 +89,8 @@ final class RulesTables {
         }
     }
 
-    /// The number that came with the name; empty if somebody has it.
+    /// Claims a name, and returns the sequence number that it got. Returns empty if the name is
+    /// taken.
     Optional<Long> take(Connection connection, long name, long owner) throws SQLException {
         var insert = "insert into %s (name, owner) values (?, ?) returning number".formatted(names);
         try {
@@ -101,7 +102,7 @@ final class RulesTables {
         }
     }
 
-    /// False if a reference is in the way.
+    /// Applies the change. Returns false if the foreign key forbids it.
     boolean changeFamily(Connection connection, Family step, long parent) throws SQLException {
         try {
             switch (step) {
@@ -142,7 +143,7 @@ final class RulesTables {
         connection.rollback();
     }
 
-    /// Each such transaction leaves somebody on duty, if there was somebody.
+    /// Puts a doctor on or off duty. The last doctor on duty does not leave.
     boolean changeShift(Connection connection, long doctor, boolean leaves) throws SQLException {
         if (leaves) {
             var others = "select count(*) from %s where is_on and id <> ?".formatted(doctors);
@@ -156,7 +157,7 @@ final class RulesTables {
         return true;
     }
 
-    /// Names and numbers that are there twice, children without a parent, doctors on duty.
+    /// Counts duplicate names, duplicate numbers, orphaned children, and doctors on duty.
     Object countViolations(Connection connection) throws SQLException {
         var select =
                 ("select (select count(*) - count(distinct name) from %1$s), (select count(*) -"
@@ -167,7 +168,7 @@ final class RulesTables {
         return SqlText.rows(connection, select).getFirst();
     }
 
-    /// How many names are taken.
+    /// Returns how many names are taken, as read on the leader.
     long count(Connection connection) throws SQLException {
         return Objects.requireNonNull(
                 SqlText.newestRows(connection, counting()).getFirst().getFirst());
@@ -181,7 +182,7 @@ final class RulesTables {
         return "select count(*) from " + names;
     }
 
-    /// `[name, owner, number]` of each that is taken.
+    /// Returns `[name, owner, number]` for each taken name.
     List<Object> names(Connection connection) throws SQLException {
         return new ArrayList<>(
                 SqlText.rows(connection, "select name, owner, number from " + names));

@@ -75,7 +75,7 @@ final class SetWorkload implements Workload {
         return new SteppingWorker(READS_PER_SECOND, () -> read(scope, client, random));
     }
 
-    /// The live set, or the one before.
+    /// Reads the live set or its predecessor.
     private void read(WorkloadScope scope, RecordingClient client, RandomGenerator random)
             throws InterruptedException {
         var live = setOf(elements.get());
@@ -109,7 +109,7 @@ final class SetWorkload implements Workload {
         return scope.key(set) + "/";
     }
 
-    /// Every set once, the last ones from every node.
+    /// Reads every set once, and the last two sets on every node.
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
         var scope = new WorkloadScope(site, name());

@@ -15,9 +15,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/// As [AppendWorkload], but with arrays in a table, and transactions over SQL of one isolation
-/// level. Besides, every node is asked to `look` at all live lists as it has them: two nodes that
-/// showed commits in two orders would be a long fork.
+/// The SQL version of [AppendWorkload], with arrays in a table and transactions at one isolation
+/// level. Every node also reads all live lists locally (`look`): two nodes that showed commits in
+/// different orders would be a long fork.
 final class SqlAppendWorkload implements Workload {
 
     private static final double TRANSACTIONS_PER_SECOND = 6;
@@ -28,7 +28,7 @@ final class SqlAppendWorkload implements Workload {
     private final Isolation isolation;
     private final boolean isTidy;
 
-    /// @param isTidy whether the table is dropped at the end
+    /// @param isTidy true to drop the table at the end
     private SqlAppendWorkload(Isolation isolation, boolean isTidy) {
         this.isolation = isolation;
         this.isTidy = isTidy;
@@ -46,7 +46,7 @@ final class SqlAppendWorkload implements Workload {
         return new SqlAppendWorkload(Isolation.READ_COMMITTED, false);
     }
 
-    /// What transactions ask for, and what that promises.
+    /// The isolation level that transactions request, and the guarantee that is checked for it.
     private enum Isolation {
         SERIALIZABLE(
                 "sql-append",
@@ -126,7 +126,8 @@ final class SqlAppendWorkload implements Workload {
         return workers;
     }
 
-    /// A new connection is a new client: only one connection promises that time goes forwards.
+    /// Reads the live lists on one node. Each new connection counts as a new client, because reads
+    /// are monotonic only within a connection.
     private final class LocalReader implements Worker {
 
         private final WorkloadScope scope;
@@ -191,12 +192,12 @@ final class SqlAppendWorkload implements Workload {
     /// One client's transactions.
     private record Body(String table, SqlLink link, RandomGenerator random) {
 
-        /// Answers the steps with what was read.
+        /// Runs the steps, and returns them with the read results filled in.
         Object run(List<Step> steps) {
             return run(steps, false);
         }
 
-        /// The same of reads that may be old.
+        /// Runs read steps whose results may be stale.
         Object readLocally(List<Step> steps) {
             return run(steps, true);
         }
@@ -241,8 +242,8 @@ final class SqlAppendWorkload implements Workload {
             }
         }
 
-        /// An old leader that knows that it does not lead any more may answer with the past, and
-        /// says so.
+        /// Reads a list. A deposed leader may return stale data, but then reports itself as
+        /// read-only, which fails the read unless `mayBeOld`.
         private List<Long> read(Connection connection, long key, boolean mayBeOld)
                 throws SQLException {
             var select =
@@ -263,7 +264,7 @@ final class SqlAppendWorkload implements Workload {
         }
     }
 
-    /// Reads all keys that ever were.
+    /// Reads every key ever used.
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
         var scope = new WorkloadScope(site, name());

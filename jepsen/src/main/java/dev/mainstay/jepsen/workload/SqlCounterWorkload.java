@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// As [CounterWorkload], but over SQL: transactions with an idempotency key, sent again and again
-/// until they are acknowledged. Of those that never were `ha.outcome` tells.
+/// The SQL version of [CounterWorkload]. Transactions carry an idempotency key and are retried.
+/// `ha.outcome` resolves those that were never acknowledged.
 final class SqlCounterWorkload implements Workload {
 
     private static final int ADDITIONS_PER_COUNTER = 100;
@@ -37,7 +37,7 @@ final class SqlCounterWorkload implements Workload {
         this(false);
     }
 
-    /// @param isTidy whether the tables are dropped at the end
+    /// @param isTidy true to drop the tables at the end
     private SqlCounterWorkload(boolean isTidy) {
         this.isTidy = isTidy;
     }
@@ -96,7 +96,7 @@ final class SqlCounterWorkload implements Workload {
         return workers;
     }
 
-    /// One client. For one thread.
+    /// One client, used by one thread.
     private final class CounterClient {
 
         private final RecordingClient client;
@@ -145,7 +145,7 @@ final class SqlCounterWorkload implements Workload {
             (done.isPresent() ? acknowledged : unknown).addLast(addition);
         }
 
-        /// Whatever became of one attempt, the next one asks for the same.
+        /// Tries the addition a few times under the same idempotency key.
         private boolean insist(Addition addition) {
             var isUnknown = false;
             for (var attempt = 1; ; attempt++) {
@@ -179,7 +179,7 @@ final class SqlCounterWorkload implements Workload {
             return root + addition.id();
         }
 
-        /// Sends one again that was acknowledged.
+        /// Resends an acknowledged addition.
         private void repeat() throws InterruptedException {
             var addition = acknowledged.pollFirst();
             if (addition != null) {
@@ -192,7 +192,7 @@ final class SqlCounterWorkload implements Workload {
             }
         }
 
-        /// Asks until it is known; it goes back to the others if it is not.
+        /// Queries the addition's outcome, and requeues the addition if the query fails.
         private void resolve(Addition addition) throws InterruptedException {
             var select = "select (ha.outcome('%s') = 'committed')::int".formatted(key(addition));
             var told =

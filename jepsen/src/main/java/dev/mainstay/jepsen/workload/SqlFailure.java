@@ -12,7 +12,7 @@ final class SqlFailure extends RuntimeException {
         this.attempt = attempt;
     }
 
-    /// What it is in a history.
+    /// Returns the failure's classification for the history.
     FailedCalls attempt() {
         return attempt;
     }

@@ -44,9 +44,9 @@ final class SqlLink implements AutoCloseable {
         this.isolation = isolation;
     }
 
-    /// To whichever node leads.
+    /// Creates a link to the current leader.
     ///
-    /// @param isolation as [Connection] numbers it
+    /// @param isolation one of [Connection]'s isolation constants
     static SqlLink toLeader(WorkloadTarget site, int isolation) {
         List<String> all = new ArrayList<>();
         for (var node = 0; node < site.nodes(); node++) {
@@ -55,27 +55,27 @@ final class SqlLink implements AutoCloseable {
         return new SqlLink(site, all, "primary", isolation);
     }
 
-    /// For one of the clients that write, numbered from 0: every second one looks for the leader,
-    /// the others stay on a node of their own, whatever it is.
+    /// Creates the link of writer number `who`. Odd writers connect to the leader, and even writers
+    /// stay on one node whatever its role.
     static SqlLink ofWriter(WorkloadTarget site, int who, int isolation) {
         return who % 2 == 0
                 ? routed(site, who % site.nodes(), isolation)
                 : toLeader(site, isolation);
     }
 
-    /// To this node, which reads and writes as the leader does.
+    /// Creates a link to a node that routes reads and writes to the leader.
     static SqlLink routed(WorkloadTarget site, int node, int isolation) {
         return to(site, node, isolation, "ha.route=leader");
     }
 
-    /// To this node, for transactions that only read what it has.
+    /// Creates a link for read-only transactions on a node's local state.
     static SqlLink localReads(WorkloadTarget site, int node, int isolation) {
         return to(site, node, isolation, "ha.read_mode=local", "default_transaction_read_only=on");
     }
 
-    /// To this node, whatever it is; each statement is a transaction.
+    /// Creates an autocommit link to a node, whatever its role.
     ///
-    /// @param settings `name=value`, for the session
+    /// @param settings session settings as `name=value`
     static SqlLink toNode(WorkloadTarget site, int node, String... settings) {
         return to(site, node, STATEMENTS_ALONE, settings);
     }
@@ -84,18 +84,18 @@ final class SqlLink implements AutoCloseable {
         return new SqlLink(site, List.of(site.sqlAddress(node)), "any", isolation, settings);
     }
 
-    /// Statements, without the commit.
+    /// The statements of a transaction, without the commit.
     @FunctionalInterface
     interface Work<T> {
         T in(Connection connection) throws SQLException;
     }
 
-    /// Whether the next call goes on where the last one was.
+    /// Returns true if the next call will reuse the last call's connection.
     boolean isOpen() {
         return connection != null;
     }
 
-    /// Does it, and commits. Throws [SqlFailure] if that did not go well.
+    /// Runs the work and commits. Throws [SqlFailure] on an error.
     <T> T run(Work<T> work) {
         var isCommitting = false;
         try {
@@ -116,7 +116,7 @@ final class SqlLink implements AutoCloseable {
         }
     }
 
-    /// Asks until there is an answer, for what has to be known; gives up after a while.
+    /// Retries a call until it returns a result, and throws after a time limit.
     static <T> T insist(RecordingClient.Call<Optional<T>> call) throws InterruptedException {
         var deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
@@ -170,7 +170,7 @@ final class SqlLink implements AutoCloseable {
             try {
                 open.close();
             } catch (SQLException e) {
-                // It is broken: nothing is left to close.
+                // The connection is broken, so nothing is left to close.
             }
         }
     }

@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/// As [ReadsWorkload], but over SQL, in every `ha.read_mode`. Calls and values: [CountedReadModes].
+/// The SQL version of [ReadsWorkload], in every `ha.read_mode`. [CountedReadModes] describes the
+/// calls and values.
 final class SqlReadsWorkload implements Workload {
 
     private static final int KEYS = 4;
@@ -35,7 +36,7 @@ final class SqlReadsWorkload implements Workload {
         this(false);
     }
 
-    /// @param isTidy whether the tables are dropped at the end
+    /// @param isTidy true to drop the tables at the end
     private SqlReadsWorkload(boolean isTidy) {
         this.isTidy = isTidy;
     }
@@ -60,7 +61,8 @@ final class SqlReadsWorkload implements Workload {
         new ReadsTables(site).create();
     }
 
-    /// Per node one that reads; two that write; one that goes from node to node with its position.
+    /// Creates one reader per node, two writers, and one client that carries its LSN from node to
+    /// node.
     @Override
     public List<Worker> workers(WorkloadTarget site) {
         var scope = new WorkloadScope(site, name());
@@ -95,17 +97,17 @@ final class SqlReadsWorkload implements Workload {
                 WRITES_PER_SECOND, () -> hand.wander(links), () -> links.forEach(SqlLink::close));
     }
 
-    /// @param staleness that the node had claimed before, in milliseconds
+    /// @param staleness the staleness that the node reported before the read, in milliseconds
     private record Answer(Seen seen, long staleness) {}
 
-    /// One client with its name. For one thread.
+    /// One named client, used by one thread.
     private final class ReadsClient {
 
         private final ReadsTables tables;
         private final RecordingClient client;
         private final RandomGenerator random;
         private final String name;
-        // The newest state that it was told of: its position, and the writes in it.
+        // The LSN and the write count of the newest state that this client has seen.
         private long lsn;
         private long count;
 
@@ -147,7 +149,8 @@ final class SqlReadsWorkload implements Workload {
                     c -> query(c, "set ha.read_mode = strict"));
         }
 
-        /// The claim is asked for first: one that came after the rows would be of a newer state.
+        /// Reads locally. The staleness is queried first, because a later value would describe a
+        /// newer state than the rows.
         Optional<Answer> local(int node, SqlLink link) throws InterruptedException {
             return read(
                     WorkloadScope.at(node, "local"),
@@ -167,7 +170,7 @@ final class SqlReadsWorkload implements Workload {
                                     + " set ha.read_mode = bounded")
                             .formatted(millis, action);
             var mode = "bounded:" + millis;
-            // What the leader shows says nothing of what this node has.
+            // A read that the leader may serve says nothing about this node's state.
             var about =
                     action.equals("leader")
                             ? CallMetadata.NOTHING.withMode(mode)
@@ -193,7 +196,7 @@ final class SqlReadsWorkload implements Workload {
             return Optional.of(new Answer(tables.read(connection), NO_CLAIM));
         }
 
-        /// @param work answers nothing if the node is too old, and says so
+        /// @param work returns empty if the node rejects the read as too stale
         private Optional<Answer> read(
                 CallMetadata about, SqlLink link, SqlLink.Work<Optional<Answer>> work)
                 throws InterruptedException {
@@ -242,8 +245,8 @@ final class SqlReadsWorkload implements Workload {
                                             ReplyEvents.tree(name, "put", "k" + key, value, n), 0));
         }
 
-        /// Who has not learnt the position of its commit cannot ask to read it: that counts as
-        /// unknown.
+        /// Writes a key. The outcome counts as unknown if the client cannot learn the commit's LSN,
+        /// because it then cannot ask to read its own write.
         private long put(SqlLink link, long key, long value) {
             long n = link.run(c -> tables.put(c, key, value));
             try {

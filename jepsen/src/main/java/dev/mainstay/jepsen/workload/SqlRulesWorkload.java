@@ -21,7 +21,7 @@ final class SqlRulesWorkload implements Workload {
     private static final double CHANGES_PER_SECOND = 4;
     private static final double LOOKS_PER_SECOND = 2;
 
-    /// So many try to get each name, at about the same time.
+    /// The number of clients that compete for each name at about the same time.
     private static final int RIVALS = 3;
 
     private final AtomicLong owners = new AtomicLong();
@@ -31,7 +31,7 @@ final class SqlRulesWorkload implements Workload {
         this(false);
     }
 
-    /// @param isTidy whether the tables are dropped at the end
+    /// @param isTidy true to drop the tables at the end
     private SqlRulesWorkload(boolean isTidy) {
         this.isTidy = isTidy;
     }
@@ -125,7 +125,7 @@ final class SqlRulesWorkload implements Workload {
         return ReplyEvents.declined(OpFailure.Kind.REFUSED, why);
     }
 
-    /// Goes off duty if somebody else is on it, and comes back.
+    /// Creates a worker that takes doctors off duty if another is on duty, and puts them back.
     private static Worker doctor(WorkloadScope scope, RulesTables tables, int who) {
         var client = scope.client();
         var random = scope.random(who + 100);
@@ -169,7 +169,7 @@ final class SqlRulesWorkload implements Workload {
                 seen -> ReplyEvents.ok(seen, 0));
     }
 
-    /// Every node shows its rules once more, and then all names that it has.
+    /// Checks the constraints on every node once more, and reads all of its names.
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
         var scope = new WorkloadScope(site, name());

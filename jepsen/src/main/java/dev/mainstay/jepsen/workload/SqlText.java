@@ -13,9 +13,9 @@ final class SqlText {
 
     private SqlText() {}
 
-    /// Sees to it that a leader carries them out, and that every node has done so.
+    /// Runs the statements on the leader, and waits until every node has applied them.
     ///
-    /// @param table that is there afterwards
+    /// @param table a table that the statements create
     static void define(WorkloadTarget site, String table, String... statements)
             throws InterruptedException {
         atLeader(site, statements);
@@ -30,14 +30,14 @@ final class SqlText {
         }
     }
 
-    /// Sees to it that a leader carries them out, at least once.
+    /// Runs the statements on the leader at least once.
     static void atLeader(WorkloadTarget site, String... statements) throws InterruptedException {
         try (var leader = SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED)) {
             var _ = SqlLink.insist(() -> Optional.of(leader.run(c -> execute(c, statements))));
         }
     }
 
-    /// A name of its own for each run, and short enough for one.
+    /// Returns a short identifier that is specific to the run.
     static String name(WorkloadTarget site, String of) {
         return "torture_%s_%s".formatted(of, Integer.toHexString(site.prefix().hashCode()));
     }
@@ -51,7 +51,7 @@ final class SqlText {
         return true;
     }
 
-    /// Answers how many rows were changed.
+    /// Runs a statement, and returns the number of changed rows.
     static int change(Connection connection, String text, long... values) throws SQLException {
         try (var statement = connection.prepareStatement(text)) {
             bind(statement, values);
@@ -79,8 +79,8 @@ final class SqlText {
         }
     }
 
-    /// The same from a node that led when it answered. An old leader that knows that it does not
-    /// lead any more may answer with the past, and says so.
+    /// Runs a query, and fails unless the node was the leader. A deposed leader may return stale
+    /// data, but then reports itself as read-only.
     ///
     /// @param text a query whose first column is never null
     static List<List<@Nullable Long>> newestRows(Connection connection, String text, long... values)

@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.workload;
 
-/// A worker whose step is a method of its workload. Its one thread is the only one in `step`.
+/// A worker whose step is a method of its workload. Only the worker's own thread runs the step.
 ///
-/// @param closing what to close with it; must not throw
+/// @param closing releases the worker's resources; must not throw
 record SteppingWorker(double stepsPerSecond, Step action, Runnable closing) implements Worker {
 
     @FunctionalInterface

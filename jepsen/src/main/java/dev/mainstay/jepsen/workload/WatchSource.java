@@ -3,10 +3,10 @@ package dev.mainstay.jepsen.workload;
 import java.time.Duration;
 import java.util.List;
 
-/// One open watch, as a queue of what it brought.
+/// One open watch, as a queue of the messages that it received.
 interface WatchSource extends AutoCloseable {
 
-    /// What a stream brings, in its order.
+    /// One message of a watch stream.
     sealed interface Signal {}
 
     /// Changes: `[[revision, [event, …]], …]`, see the watch checker.
@@ -14,19 +14,19 @@ interface WatchSource extends AutoCloseable {
     /// @param revision the last one
     record Answer(long revision, Object tree) implements Signal {}
 
-    /// All up to this revision was given.
+    /// All changes up to this revision have been delivered.
     record Progress(long revision) implements Signal {}
 
-    /// It ended: what it should show next is compacted.
+    /// The watch ended because its next revision is compacted.
     record Compacted(long revision) implements Signal {}
 
-    /// It ended, for another reason.
+    /// The watch ended for a reason other than compaction.
     record Broken(String why) implements Signal {}
 
-    /// The revision after which it began, as the node said.
+    /// Returns the revision after which the watch began, as the node reported it.
     long created();
 
-    /// What has come since the last call; waits for the first of it, at most this long.
+    /// Returns the messages received since the last call, waiting at most `atMost` for the first.
     List<Signal> drain(Duration atMost) throws InterruptedException;
 
     void requestProgress();

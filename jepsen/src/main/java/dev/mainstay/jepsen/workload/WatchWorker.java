@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// One watcher: opens a stream, takes down what it brings, closes it after a while, and opens
-/// another, mostly where it was, sometimes earlier, later, or now. One thread.
+/// One watcher, which opens a stream, records its events, closes it after a while, and opens
+/// another. The next stream usually resumes where the last ended, but sometimes starts earlier,
+/// later, or at the current revision. Used by one thread.
 final class WatchWorker {
 
     static final int ANY_NODE = -1;
@@ -29,19 +30,19 @@ final class WatchWorker {
     private final String name;
     private final int node;
 
-    /// Where it begins; 0 = now.
+    /// The first stream's start revision; 0 means the current revision.
     private final long first;
 
     private @Nullable WatchSource source;
 
-    /// Steps to leave out, so that a node that is down is not asked all the time.
+    /// The number of steps to skip, as a backoff while the node is down.
     private int pauses;
 
-    /// The first revision that it has not been given yet; 0 before it was given any.
+    /// The first revision not yet received; 0 before any was received.
     private long next;
 
-    /// @param node the one it is bound to, or [#ANY_NODE]
-    /// @param first the revision where it begins, 0 = now
+    /// @param node the node to watch, or [#ANY_NODE]
+    /// @param first the start revision; 0 means the current revision
     WatchWorker(WorkloadScope scope, int who, String name, int node, long first) {
         this.scope = scope;
         this.client = scope.client();
@@ -115,8 +116,8 @@ final class WatchWorker {
         }
     }
 
-    /// Takes down what has come; whether the node said how far it is. Closes a stream that has
-    /// ended.
+    /// Records the received messages, and closes the stream if it has ended. Returns true if a
+    /// progress notification arrived.
     private boolean recordSignals(WatchSource current, Duration atMost)
             throws InterruptedException {
         List<Object> answers = new ArrayList<>();
@@ -163,18 +164,19 @@ final class WatchWorker {
         }
     }
 
-    /// Asks how far the node is, so that what was not shown by now is missing for sure.
+    /// Requests a progress notification and records up to it, so that any undelivered event is
+    /// provably missing.
     private void recordUntilProgress(WatchSource current) throws InterruptedException {
         var deadline = System.nanoTime() + LAST_LOOK.toNanos();
         current.requestProgress();
         while (source != null
                 && System.nanoTime() - deadline < 0
                 && !recordSignals(current, LOOK)) {
-            // Changes came first.
+            // No progress notification has arrived yet.
         }
     }
 
-    /// Goes on where it was, until it has come to `revision`.
+    /// Resumes the watch until it has reached `revision`.
     void catchUp(long revision) throws InterruptedException {
         var deadline = System.nanoTime() + CATCHING_UP.toNanos();
         close();
@@ -183,7 +185,7 @@ final class WatchWorker {
             if (current == null) {
                 source = open(next);
                 if (source == null) {
-                    // A node that is down answers at once.
+                    // Backs off, because a call to a stopped node fails at once.
                     Thread.sleep(LOOK);
                 }
             } else {

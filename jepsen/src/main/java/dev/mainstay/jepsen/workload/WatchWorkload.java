@@ -35,7 +35,8 @@ final class WatchWorkload implements Workload {
     private static final int ROAMING = 2;
     private static final int DELETES_PERCENT = 20;
     private static final int KEYS_AT_ONCE_MAX = 4;
-    // Mostly far behind, so that watchers can come back; sometimes so near that some cannot.
+    // Compactions usually stay far behind, so that watchers can resume, but sometimes come so near
+    // that some cannot.
     private static final long FAR = 4_000;
     private static final long NEAR = 60;
     private static final int NEAR_PERCENT = 20;
@@ -46,10 +47,10 @@ final class WatchWorkload implements Workload {
     private final AtomicLong newest = new AtomicLong();
     private final List<WatchWorker> watchers = new CopyOnWriteArrayList<>();
 
-    /// A compaction is for the whole cluster.
+    /// False on a shared cluster, because a compaction affects all of its users.
     private final boolean compacts;
 
-    /// Where the watchers begin that see what was before them.
+    /// The start revision of the watchers that replay old changes.
     private long oldest = 1;
 
     WatchWorkload() {
@@ -75,7 +76,8 @@ final class WatchWorkload implements Workload {
         return "every watcher sees every change exactly once, whole, and in order";
     }
 
-    /// Their history may be long, and watchers go through all of it.
+    /// On a shared cluster, skips the existing history, which may be too long for watchers to
+    /// replay.
     @Override
     public void begin(WorkloadTarget site) throws InterruptedException {
         if (!compacts) {
@@ -201,7 +203,7 @@ final class WatchWorkload implements Workload {
                         _ -> ReplyEvents.ok(tree, 0));
     }
 
-    /// A last write, which all watchers must come to see; then the content at every node.
+    /// Makes a last write that all watchers must see, then reads the content on every node.
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
         var scope = new WorkloadScope(site, name());

@@ -10,10 +10,10 @@ import java.util.List;
 /// and passes this workload's history to the [#checkers].
 public interface Workload {
 
-    /// As in `--workload`.
+    /// Returns the name that `--workload` accepts.
     String name();
 
-    /// One line for `--list`: what it does and what it checks.
+    /// Returns one line for `--list` that says what the workload does and checks.
     String about();
 
     /// Returns a variant for a shared cluster, which does nothing that other users could notice.
@@ -21,14 +21,14 @@ public interface Workload {
         return this;
     }
 
-    /// Before any fault.
+    /// Prepares the cluster, for example by creating tables. Called before any fault.
     void begin(WorkloadTarget site) throws InterruptedException;
 
-    /// The clients of this workload, not yet started; about two per node.
+    /// Creates this workload's clients, about two per node, without starting them.
     List<Worker> workers(WorkloadTarget site);
 
-    /// After the last fault: final reads from every node, recorded like all others. Takes at most a
-    /// minute; a call that fails is tried again.
+    /// Makes the final reads on every node after the last fault, and records them like other calls.
+    /// Must retry failed calls, and take at most a minute.
     void finish(WorkloadTarget site) throws InterruptedException;
 
     List<Checker> checkers();

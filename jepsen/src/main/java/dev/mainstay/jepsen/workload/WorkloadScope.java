@@ -11,12 +11,12 @@ import java.util.random.RandomGenerator;
 /// Immutable.
 record WorkloadScope(WorkloadTarget site, String workload) {
 
-    /// @param name within the workload
+    /// Returns the full key for a name within this workload.
     String key(Object name) {
         return root() + name;
     }
 
-    /// What all keys of the workload begin with.
+    /// Returns the prefix of all of this workload's keys.
     String root() {
         return site.prefix() + workload + "/";
     }
@@ -25,7 +25,7 @@ record WorkloadScope(WorkloadTarget site, String workload) {
         return new RecordingClient(site.recorder(), workload);
     }
 
-    /// @param who different workers make different choices
+    /// Returns a seeded random generator, which differs for each worker number `who`.
     RandomGenerator random(int who) {
         return new SplittableRandom(site.seed() * 31 + workload.hashCode() * 1_000L + who);
     }
@@ -38,7 +38,7 @@ record WorkloadScope(WorkloadTarget site, String workload) {
         return CallMetadata.node(WorkloadTarget.nodeName(node)).withMode(mode);
     }
 
-    /// Values of keys are numbers; a missing key is 0.
+    /// Parses an entry's value as a number.
     static long valueOf(KeyValue entry) {
         return Long.parseLong(entry.value().text());
     }
@@ -51,7 +51,7 @@ record WorkloadScope(WorkloadTarget site, String workload) {
         return found.entry().map(KeyValue::modRevision).orElse(0L);
     }
 
-    /// The number at the end of a key.
+    /// Returns the number at the end of the entry's key.
     static long lastOf(KeyValue entry) {
         var key = entry.key().text();
         return Long.parseLong(key.substring(key.lastIndexOf('/') + 1));

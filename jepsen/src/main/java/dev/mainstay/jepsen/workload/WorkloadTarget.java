@@ -5,15 +5,15 @@ import dev.mainstay.jepsen.history.Recorder;
 import java.time.Duration;
 import java.util.List;
 
-/// Where a workload works: a cluster as its clients see it.
+/// The cluster that a workload runs against, as its clients see it.
 ///
 /// @param endpoints `host:port` of every node's gRPC address; node k is called `nk` in histories
-/// @param database goes to any node, finds the leader, tries again
-/// @param pinned per endpoint, a database that asks only that node and never tries another
-/// @param recorder takes down everything
-/// @param seed of all choices
-/// @param prefix of every key that the workload uses, so that all can run on one cluster
-/// @param callTimeout from the start of a call to its end
+/// @param database uses any node, finds the leader, and retries
+/// @param pinned for each endpoint, a database that uses only that node
+/// @param recorder records the history
+/// @param seed the seed of all random choices
+/// @param prefix the prefix of every key, so that several runs can share a cluster
+/// @param callTimeout the time limit of a whole call
 public record WorkloadTarget(
         List<String> endpoints,
         Database database,
@@ -32,8 +32,7 @@ public record WorkloadTarget(
         return endpoints.size();
     }
 
-    /// Where the node speaks SQL: one port below its gRPC address, as it is unless somebody wished
-    /// otherwise.
+    /// Returns the node's SQL address, assuming the default layout: one port below its gRPC port.
     String sqlAddress(int node) {
         var address = endpoints.get(node);
         var colon = address.lastIndexOf(':');

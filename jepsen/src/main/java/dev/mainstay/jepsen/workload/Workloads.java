@@ -40,7 +40,7 @@ public final class Workloads {
         return List.copyOf(ALL.keySet());
     }
 
-    /// A fresh one, for one run. Throws `IllegalArgumentException` for a name that is not in
+    /// Creates a workload for one run. Throws `IllegalArgumentException` for a name that is not in
     /// [#names].
     public static Workload named(String name) {
         var maker = ALL.get(name);

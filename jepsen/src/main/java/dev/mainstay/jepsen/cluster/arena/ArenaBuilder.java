@@ -22,8 +22,8 @@ public final class ArenaBuilder {
     private Optional<Path> classes = Optional.empty();
     private @Nullable Path home;
     private IntFunction<Map<String, String>> environment = _ -> Map.of();
-    // Nodes live for seconds: optimising their code would never pay, and take half of a small
-    // machine from the others.
+    // Nodes live only for seconds, so the optimizing compiler would never pay off, and would use
+    // half of a small machine.
     private IntFunction<List<String>> jvmOptions = _ -> List.of("-XX:TieredStopAtLevel=1");
     private @Nullable IntFunction<Path> dataDirectory;
     private Function<? super LocalArena, Optional<Disks>> disks = _ -> Optional.empty();
@@ -31,8 +31,8 @@ public final class ArenaBuilder {
     private Inspection lastLook = _ -> {};
     private final Map<String, String> settings = new TreeMap<>(RESTLESS);
 
-    /// Low enough that what is rare in production happens all the time: checkpoints and purges
-    /// every few hundred entries, elections after a fraction of a second.
+    /// Settings that make rare events frequent: checkpoints and purges every few hundred entries,
+    /// and elections after a fraction of a second.
     public static final Map<String, String> RESTLESS =
             Map.of(
                     "ha.election_timeout", "600ms",
@@ -71,14 +71,14 @@ public final class ArenaBuilder {
         return this;
     }
 
-    /// Where `bin/mainstay` is; by default what the property `mainstay.home` says.
+    /// Sets the folder that contains `bin/mainstay`. The default is the property `mainstay.home`.
     public ArenaBuilder product(Path folder) {
         product = folder;
         return this;
     }
 
-    /// Where configurations, journals and data go; it is not removed. By default a temporary
-    /// directory, which is.
+    /// Sets the folder for configurations, logs and data, which is kept afterwards. The default is
+    /// a temporary directory, which is removed.
     public ArenaBuilder home(Path folder) {
         home = folder.toAbsolutePath();
         return this;
@@ -89,26 +89,26 @@ public final class ArenaBuilder {
         return this;
     }
 
-    /// More of the environment of the node's process, such as `LD_PRELOAD`.
+    /// Adds environment variables, such as `LD_PRELOAD`, to a node's process.
     public ArenaBuilder nodeEnvironment(IntFunction<Map<String, String>> ofNode) {
         environment = ofNode;
         return this;
     }
 
-    /// Options of the node's JVM, without blanks in them.
+    /// Sets a node's JVM options, which must not contain spaces.
     public ArenaBuilder nodeJvmOptions(IntFunction<List<String>> ofNode) {
         jvmOptions = ofNode;
         return this;
     }
 
-    /// A folder of classes that replace the product's own.
+    /// Sets a folder of classes that override the product's own.
     public ArenaBuilder classPathPrefix(Path folder) {
         classes = Optional.of(folder.toAbsolutePath());
         return this;
     }
 
-    /// Where a node's data is, such as on a disk of its own. It is emptied when the node is
-    /// replaced, and not removed.
+    /// Sets a node's data directory, for example on a separate disk. The directory is emptied when
+    /// the node is replaced, but never removed.
     public ArenaBuilder dataDirectory(IntFunction<Path> ofNode) {
         dataDirectory = ofNode;
         return this;
@@ -126,7 +126,7 @@ public final class ArenaBuilder {
         return this;
     }
 
-    /// @param look while there still are journals that may tell why
+    /// Sets a hook that runs after a failed start, while the nodes' logs still exist.
     public ArenaBuilder ifItCannotStart(Inspection look) {
         lastLook = look;
         return this;

@@ -21,8 +21,8 @@ public record Capabilities(List<Row> rows) {
         rows = List.copyOf(rows);
     }
 
-    /// @param name of what can be done
-    /// @param obstacle why it cannot; empty if it can
+    /// @param name the capability
+    /// @param obstacle the reason why it is unavailable; empty if it works
     public record Row(String name, Optional<String> obstacle) {
 
         public boolean works() {
@@ -39,7 +39,7 @@ public record Capabilities(List<Row> rows) {
         return new Capabilities(rows);
     }
 
-    /// One line a row.
+    /// Formats the rows as text, one per line.
     public String table() {
         var text = new StringBuilder();
         for (var row : rows) {

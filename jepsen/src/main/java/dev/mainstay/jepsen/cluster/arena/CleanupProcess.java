@@ -15,7 +15,7 @@ final class CleanupProcess {
     }
 
     static CleanupProcess start() throws IOException {
-        // In a session of its own: what a terminal sends to the suite is not for it.
+        // A separate session shields the watchdog from the terminal's signals.
         var line =
                 List.of(
                         "setsid",
@@ -41,7 +41,7 @@ final class CleanupProcess {
         var _ = RunResources.sweep();
     }
 
-    /// Nothing is left to undo.
+    /// Tells the watchdog to exit without cleaning up.
     void dismiss() throws IOException {
         try (var word = process.getOutputStream()) {
             word.write("done\n".getBytes(StandardCharsets.US_ASCII));

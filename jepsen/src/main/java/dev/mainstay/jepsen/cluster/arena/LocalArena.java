@@ -157,7 +157,7 @@ public final class LocalArena implements Arena {
         return lines.isEmpty() ? "(no word)" : lines.getLast();
     }
 
-    /// Those of the nodes that do not answer a strict read.
+    /// Returns the given nodes that fail a strict read or a write.
     private List<Integer> silent(List<Integer> nodes) {
         var serve = Operator.serve(nodes.stream().map(this::endpoint).toList());
         var silent = new ArrayList<Integer>();
@@ -169,17 +169,18 @@ public final class LocalArena implements Arena {
         return silent;
     }
 
-    /// Where configurations, journals and data are.
+    /// Returns the folder with the configurations, logs and data.
     public Path home() {
         return home;
     }
 
-    /// `relays` or `namespaces`, for the report.
+    /// Returns `relays` or `namespaces`, for the report.
     public String wires() {
         return wiring.name();
     }
 
-    /// For what is made beside the nodes: note it there first.
+    /// Returns the run's resource list. Record any additional resource in it before creating the
+    /// resource.
     public RunResources resources() {
         return resources;
     }
@@ -194,7 +195,7 @@ public final class LocalArena implements Arena {
         return places.get(node).clientAddress();
     }
 
-    /// As [#endpoint], for SQL.
+    /// Returns the node's SQL address as `host:port`.
     public String sqlEndpoint(int node) {
         return places.get(node).sqlAddress();
     }
@@ -264,7 +265,7 @@ public final class LocalArena implements Arena {
         }
     }
 
-    /// Whether the node stopped when asked; if not, it was killed.
+    /// Stops the node with SIGTERM. Returns false if it had to be killed.
     private boolean stops(int node) throws IOException {
         var place = places.get(node);
         place.lock.lock();
@@ -304,7 +305,7 @@ public final class LocalArena implements Arena {
         }
     }
 
-    /// Removed first, then added: for a moment the group has one voter less.
+    /// Removes the old member before adding the new one, so the group briefly has one voter less.
     @Override
     public void replace(int node) throws IOException {
         var place = places.get(node);
@@ -347,7 +348,7 @@ public final class LocalArena implements Arena {
         }
     }
 
-    /// The leader, or else any other node that runs.
+    /// Returns a running node other than `node`, preferably the leader.
     private NodeHome someoneElse(int node) throws IOException {
         var leader = leader();
         if (leader.isPresent() && leader.get() != node) {
@@ -414,7 +415,8 @@ public final class LocalArena implements Arena {
         }
     }
 
-    /// Whoever comes second waits: the JVM must not end in the middle.
+    /// Synchronized so that the shutdown hook waits for a cleanup in progress; the JVM must not
+    /// exit halfway through it.
     private synchronized void end() throws IOException {
         if (hasEnded) {
             return;

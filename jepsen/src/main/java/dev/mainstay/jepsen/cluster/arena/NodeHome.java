@@ -25,9 +25,9 @@ final class NodeHome {
     private final RunResources leftOvers;
     private final Path folder;
     private final NodePorts ports;
-    // Volatile: looked at without the lock, so that a long change of one node hides nothing.
+    // Volatile, so that it can be read without the lock while a long change of the node runs.
     private volatile @Nullable NodeProcess process;
-    // Guarded by lock: whether its member takes part in the group, as far as we have seen.
+    // True once the node has been seen to be a member of the group. Guarded by lock.
     boolean isMember;
 
     NodeHome(
@@ -62,7 +62,7 @@ final class NodeHome {
         return wiring.clientHost(number) + ":" + ports.sql(number);
     }
 
-    /// As other nodes know it.
+    /// Returns the address by which other nodes reach this node.
     String peerAddress() {
         return name() + ":" + ports.grpc(number);
     }
@@ -88,7 +88,7 @@ final class NodeHome {
         return running;
     }
 
-    /// Writes what the node is configured by.
+    /// Writes the node's configuration and hosts files.
     void configure() throws IOException {
         Files.createDirectories(folder);
         Files.createDirectories(directory());
@@ -128,7 +128,8 @@ final class NodeHome {
         var words = new ArrayList<>(List.of("--config", configuration().toString()));
         words.addAll(List.of(arguments));
         var line = new ArrayList<>(wiring.prefix(number));
-        // A session of its own: Ctrl-C is for the suite, which then ends the run in good order.
+        // A separate session keeps Ctrl-C from the node, so that the suite can end the run in
+        // order.
         line.add("setsid");
         line.addAll(launch.line(options, environment, words));
         var builder = new ProcessBuilder(line).directory(folder.toFile());

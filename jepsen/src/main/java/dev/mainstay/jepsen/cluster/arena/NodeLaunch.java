@@ -19,12 +19,12 @@ record NodeLaunch(Path home, Optional<Path> classes) {
     // The first command builds the server if its sources are newer.
     private static final Duration BUILD = Duration.ofMinutes(10);
 
-    /// The home that the property `mainstay.home` names, else the current folder.
+    /// Returns the folder that the property `mainstay.home` names, else the current folder.
     static Path defaultHome() {
         return Path.of(System.getProperty("mainstay.home", "")).toAbsolutePath();
     }
 
-    /// Builds what is missing, so that no start of a node has to.
+    /// Builds the product if necessary, so that no node's start has to.
     void prepare() throws IOException {
         if (!Files.isExecutable(program())) {
             throw new IOException("no bin/mainstay in " + home + " (property mainstay.home)");
@@ -35,8 +35,10 @@ record NodeLaunch(Path home, Optional<Path> classes) {
         }
     }
 
-    /// @param environment into which the command puts what it needs
-    /// @param arguments after `server`
+    /// Returns the command line that starts a node.
+    ///
+    /// @param environment receives the variables that the command needs
+    /// @param arguments the arguments after `server`
     List<String> line(
             List<String> jvmOptions, Map<String, String> environment, List<String> arguments)
             throws IOException {
@@ -52,7 +54,8 @@ record NodeLaunch(Path home, Optional<Path> classes) {
         return line;
     }
 
-    // As bin/mainstay does it, but for the class cache, which fits only the product's class path.
+    // Builds the same `java` command as bin/mainstay, but without the class cache, which fits only
+    // the product's own class path.
     private List<String> java(List<String> jvmOptions) throws IOException {
         var found = ExternalCommand.run(List.of(home.resolve("bin/java-home").toString()), BUILD);
         if (!found.succeeded()) {

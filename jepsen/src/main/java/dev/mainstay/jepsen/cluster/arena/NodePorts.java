@@ -4,7 +4,7 @@ import dev.mainstay.jepsen.cluster.Ports;
 import java.io.IOException;
 import java.util.List;
 
-/// Which ports a node uses: from its base, SQL, then gRPC, Raft and HTTP.
+/// The nodes' ports. Each node has four consecutive ports: SQL, gRPC, Raft and HTTP.
 record NodePorts(int base) {
 
     private static final int PER_NODE = 4;
@@ -25,7 +25,7 @@ record NodePorts(int base) {
         return sql(node) + 2;
     }
 
-    /// Those on which other nodes call.
+    /// Returns the ports to which other nodes connect.
     List<Integer> betweenNodes(int node) {
         return List.of(grpc(node), raft(node));
     }

@@ -34,12 +34,12 @@ final class Operator {
 
     private Operator() {}
 
-    /// How each node sees itself, asked side by side, in order of the endpoints.
+    /// Fetches all nodes' statuses in parallel, and returns them in endpoint order.
     static List<Optional<NodeStatus>> standings(List<String> endpoints) {
         return each(endpoints, NodeStatus::of);
     }
 
-    /// Whether each node answers a strict read, and takes a write.
+    /// Returns, for each node, whether it serves a strict read and a write.
     static List<Boolean> serve(List<String> endpoints) {
         return each(endpoints, Operator::serves);
     }
@@ -57,7 +57,7 @@ final class Operator {
                 .withDeadlineAfter(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /// Full members, as the node knows them; empty if it does not answer.
+    /// Returns the full members that the node knows; empty if it does not respond.
     static List<MemberStatus> members(String endpoint) {
         return ask(
                         endpoint,
@@ -68,7 +68,7 @@ final class Operator {
                 .orElse(List.of());
     }
 
-    /// Whether leadership was handed over to the member with this name.
+    /// Transfers leadership to the named member, and returns true on success.
     static boolean transfer(String endpoint, String name) {
         var request =
                 TransferRequest.newBuilder()
@@ -78,7 +78,7 @@ final class Operator {
         return ask(endpoint, c -> admin(c, TRANSFER.plusSeconds(3)).transfer(request)).isPresent();
     }
 
-    /// Whether the member is no longer one.
+    /// Removes the member. Returns true if it was removed or was already gone.
     static boolean remove(String endpoint, MemberStatus member) {
         var id = member.getName() + "." + HexFormat.of().toHexDigits(member.getId());
         var request =

@@ -27,8 +27,8 @@ public final class RunResources implements AutoCloseable {
 
     private static final Duration COMMAND = Duration.ofSeconds(10);
     private static final String ENDING = ".run";
-    // A lock belongs to the whole JVM and is lost when any handle of the file is closed: our own
-    // files must not even be opened again.
+    // The files of this JVM's runs, which must not be opened again: closing any handle of a file
+    // releases the whole JVM's lock on it.
     private static final Set<Path> OURS = ConcurrentHashMap.newKeySet();
 
     private final Path file;
@@ -39,9 +39,9 @@ public final class RunResources implements AutoCloseable {
         this.channel = channel;
     }
 
-    /// Kinds of things; a name is what follows the kind in its line.
+    /// The kinds of resources. Each line of the file holds a kind and a name.
     public enum Kind {
-        /// `pid birth`
+        /// A process, named by its pid and [NodeProcess#birth].
         PROCESS,
         /// A directory with all that is in it.
         DIRECTORY,
@@ -53,7 +53,7 @@ public final class RunResources implements AutoCloseable {
         INTERFACE
     }
 
-    /// Begins the list of a new run.
+    /// Creates the resource list of a new run.
     static RunResources of(String run) throws IOException {
         return in(folder(), run);
     }
@@ -62,7 +62,7 @@ public final class RunResources implements AutoCloseable {
         Files.createDirectories(folder);
         var file = folder.resolve(run + ENDING);
         OURS.add(file);
-        // Locked before it has the name that others look for: they would take it for a crashed
+        // Locks the file before giving it its final name, or a sweep could take it for a crashed
         // run's.
         var hidden = folder.resolve(run);
         var channel =
@@ -75,7 +75,8 @@ public final class RunResources implements AutoCloseable {
         return new RunResources(file, channel);
     }
 
-    /// To be called before the thing is made; a process can only be noted right after.
+    /// Records a resource. Call it before creating the resource; only a process has to be recorded
+    /// just afterwards.
     public void note(Kind kind, String name) throws IOException {
         var line = (kind + " " + name + "\n").getBytes(StandardCharsets.UTF_8);
         synchronized (channel) {
@@ -104,7 +105,7 @@ public final class RunResources implements AutoCloseable {
         }
     }
 
-    /// Undoes all of it.
+    /// Removes all recorded resources.
     @Override
     public void close() throws IOException {
         if (!channel.isOpen()) {
@@ -120,7 +121,7 @@ public final class RunResources implements AutoCloseable {
         }
     }
 
-    /// Undoes what crashed runs have left; one line for each thing that was found.
+    /// Removes the resources of crashed runs, and returns one line for each.
     public static List<String> sweep() throws IOException {
         return sweep(folder());
     }
@@ -153,7 +154,7 @@ public final class RunResources implements AutoCloseable {
         }
     }
 
-    /// In reverse order; what could not be undone.
+    /// Removes the resources in reverse order, and returns those that could not be removed.
     private static List<String> undo(List<String> lines) {
         var left = new ArrayList<String>();
         for (var line : lines.reversed()) {
@@ -209,7 +210,8 @@ public final class RunResources implements AutoCloseable {
                 Path.of("/sys/block", Path.of(device).getFileName().toString(), "loop"));
     }
 
-    /// Nobody else may write there: what is listed is ended and deleted.
+    /// Returns the folder of the resource lists. No other user may write to it, because whatever is
+    /// listed gets killed or deleted.
     private static Path folder() throws IOException {
         return Directories.ofUser().resolve("runs");
     }

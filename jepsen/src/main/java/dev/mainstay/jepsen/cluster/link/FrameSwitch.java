@@ -25,9 +25,9 @@ final class FrameSwitch implements AutoCloseable {
     private final List<Tap> taps;
     private final List<Thread> threads = new ArrayList<>();
     private final DelayQueue<Late> late = new DelayQueue<>();
-    // Only the reader of a link's source looks at and changes its row.
+    // The last delivery time of each link. Only the source port's reader thread uses a row.
     private final long[][] lastDue;
-    // Volatile: set once by whoever closes, looked at by all threads.
+    // Volatile, because all threads read it.
     private volatile boolean isClosed;
 
     /// @param taps one for each node; closed with the switch
@@ -42,7 +42,7 @@ final class FrameSwitch implements AutoCloseable {
         threads.add(start("switch-late", this::deliverLate));
     }
 
-    /// The address that the node's end of its cable must have.
+    /// Returns the MAC address that the node's interface must have.
     static String hardwareAddress(int node) {
         return "02:00:00:00:00:%02x".formatted(node);
     }
@@ -103,7 +103,7 @@ final class FrameSwitch implements AutoCloseable {
             return;
         }
         link.count();
-        // Never before the frame ahead: reordering would look like loss to TCP.
+        // Keeps frames in order, because TCP would mistake reordering for loss.
         lastDue[from][to] = Math.max(lastDue[from][to] + 1, now + delay);
         late.add(new Late(Tap.bytes(frame), to, lastDue[from][to]));
     }

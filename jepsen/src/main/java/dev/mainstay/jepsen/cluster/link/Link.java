@@ -11,7 +11,7 @@ final class Link {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    // Volatile: looked at for every piece of every stream, changed under the lock.
+    // Changed under the lock, but volatile because it is read for every chunk of every stream.
     private volatile LinkImpairment now = LinkImpairment.NONE;
     private final LongAdder hindered = new LongAdder();
 
@@ -44,7 +44,7 @@ final class Link {
         }
     }
 
-    /// Something was dropped, delayed or held back.
+    /// Counts a frame or chunk that was dropped, delayed or held back.
     void count() {
         hindered.increment();
     }
@@ -53,7 +53,7 @@ final class Link {
         return hindered.sum();
     }
 
-    /// How long something sent now takes on its way, delay and jitter.
+    /// Returns the delay plus a random jitter.
     static long travelNanos(LinkImpairment hindrance) {
         var jitter = hindrance.jitterNanos();
         return hindrance.delayNanos()

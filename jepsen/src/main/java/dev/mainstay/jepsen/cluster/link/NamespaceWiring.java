@@ -10,17 +10,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Every node in a network namespace of its own, with two interfaces: a veth on a bridge, over
-/// which clients come and which is never touched, and one whose cable ends in our [FrameSwitch],
-/// over which nodes find each other. The bridge isolates its ports, so nodes cannot meet there.
+/// Puts every node in its own network namespace, with two interfaces. Clients use a veth on a
+/// bridge, which is never impaired. Peers use a tap that leads to the [FrameSwitch]. The bridge
+/// isolates its ports, so nodes cannot reach each other through it.
 ///
 /// Needs root.
 public final class NamespaceWiring implements Wiring {
 
     private static final Duration COMMAND = Duration.ofSeconds(10);
     private static final int HOST = 254;
-    // TCP takes each loss for congestion: it becomes slower with the root of the share, and beyond
-    // some percent it waits ever longer for what it has sent again.
+    // TCP treats loss as congestion. Its throughput falls with the square root of the loss rate,
+    // and above a few percent its retransmission timeouts keep growing.
     private static final int BEARABLE_LOSS_PERCENT = 3;
 
     private final String run;
@@ -40,14 +40,14 @@ public final class NamespaceWiring implements Wiring {
         this.notes = notes;
     }
 
-    /// Told of each thing before it is made.
+    /// Is notified of each resource before it is created.
     public interface Notes {
         void namespace(String name) throws IOException;
 
         void networkInterface(String name) throws IOException;
     }
 
-    /// Why it cannot be done here; empty if it can.
+    /// Returns the reason why namespaces are unavailable here, or empty if they work.
     public static Optional<String> obstacle() {
         if (!"root".equals(System.getProperty("user.name"))) {
             return Optional.of("network namespaces need root: run as root, or with relays");
@@ -115,8 +115,8 @@ public final class NamespaceWiring implements Wiring {
         return host + "/24";
     }
 
-    /// A third byte that no address of this machine has in our two networks, which are set apart
-    /// for measurements: no host has others to reach there.
+    /// Returns a third address byte that is unused on this machine. The two networks are reserved
+    /// for benchmarks, so they hide no real hosts.
     private static int freeNetwork() throws IOException {
         var taken = ExternalCommand.run(List.of("ip", "-4", "-o", "addr"), COMMAND).out();
         for (var candidate = 0; candidate < 256; candidate++) {
@@ -194,8 +194,8 @@ public final class NamespaceWiring implements Wiring {
         return List.of("ip", "netns", "exec", namespace(node));
     }
 
-    /// Namespaces and interfaces stay for whoever was told of them to remove, after the processes
-    /// in them.
+    /// Closes the switch. The owner of the [Notes] removes the namespaces and interfaces, after the
+    /// processes in them.
     @Override
     public void close() {
         frames.ifPresentOrElse(FrameSwitch::close, () -> taps.forEach(Tap::close));

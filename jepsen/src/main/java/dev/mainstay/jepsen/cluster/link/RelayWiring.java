@@ -9,7 +9,8 @@ import java.util.function.IntFunction;
 public final class RelayWiring implements Wiring {
 
     private static final String LOOPBACK = "127.0.0.1";
-    // A piece is up to 64 KiB, and a lost one costs its stream 200 ms, not its speed.
+    // A chunk is up to 64 KiB, and a lost chunk delays its stream by 200 ms without reducing its
+    // speed.
     private static final int BEARABLE_LOSS_PERCENT = 30;
 
     private final LinkTable table;

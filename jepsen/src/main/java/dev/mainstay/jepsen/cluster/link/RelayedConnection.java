@@ -19,7 +19,7 @@ final class RelayedConnection {
     private final Link back;
     private final Consumer<RelayedConnection> onClose;
     private final ReentrantLock lock = new ReentrantLock();
-    // The rest is guarded by lock.
+    // The fields below are guarded by lock.
     private final List<Thread> threads = new ArrayList<>();
     private @Nullable SocketChannel called;
     private int ended;
@@ -97,7 +97,7 @@ final class RelayedConnection {
         }
     }
 
-    /// Nothing more will be written to this end.
+    /// Shuts down the output of one end, and closes the connection once both ends are shut down.
     void endOf(SocketChannel end) throws IOException {
         var _ = end.shutdownOutput();
         boolean isOver;
@@ -113,7 +113,7 @@ final class RelayedConnection {
         }
     }
 
-    /// Breaks it off: both ends are reset.
+    /// Closes both ends, with a reset unless both were shut down normally.
     void close() {
         List<SocketChannel> ends = new ArrayList<>();
         boolean isEarly;
@@ -151,7 +151,7 @@ final class RelayedConnection {
         try {
             end.close();
         } catch (IOException e) {
-            // Gone is what it should be.
+            // The socket is unusable either way.
         }
     }
 }

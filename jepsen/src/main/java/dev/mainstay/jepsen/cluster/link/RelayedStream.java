@@ -9,20 +9,20 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// One direction of one connection. A virtual thread reads and, while nothing hinders the link,
-/// writes; what has to wait goes through a second one, in order.
+/// One direction of a relayed connection. A virtual thread reads and, while the link is unimpaired,
+/// also writes. A second thread writes delayed chunks in order.
 ///
-/// What is held back arrives once the link heals, as with TCP, which sends again what was lost.
+/// Held-back data arrives once the link heals, as it would after TCP's retransmission.
 final class RelayedStream implements Runnable {
 
     private static final int PIECE_BYTES = 64 << 10;
-    // What a kernel might hold. Small pieces count as more than they are, so their number is
-    // bounded too.
+    // Limits the buffered data to about what a kernel might hold. Small chunks have a minimum cost,
+    // so their number is bounded too.
     private static final int WAITING_BYTES_MAX = 4 << 20;
     private static final int PIECE_COST_MIN = 4 << 10;
-    // TCP's shortest wait before it sends again.
+    // TCP's minimum retransmission timeout.
     private static final long RESEND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    // Of the losses, those after which a connection breaks.
+    // One in this many losses breaks the connection.
     private static final int BREAKS_ONE_IN = 50;
 
     private final SocketChannel from;
@@ -33,7 +33,7 @@ final class RelayedStream implements Runnable {
     private final Semaphore room = new Semaphore(WAITING_BYTES_MAX);
     // Pieces in `waiting` or being written by its thread: at 0 the reader may write itself.
     private final AtomicInteger behind = new AtomicInteger();
-    // Reader only.
+    // Used only by the reader thread.
     private long lastDue;
     private boolean hasWriter;
 
@@ -81,7 +81,7 @@ final class RelayedStream implements Runnable {
         if (delay > 0 || hindrance.isCut()) {
             link.count();
         }
-        // Never before the piece ahead: a stream has an order.
+        // Keeps the stream's chunks in order.
         lastDue = Math.max(lastDue, System.nanoTime() + delay);
         room.acquire(cost(bytes));
         var copy = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();

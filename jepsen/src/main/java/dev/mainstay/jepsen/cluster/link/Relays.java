@@ -14,11 +14,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 
-/// A TCP relay for every directed link between nodes that listen on 127.0.0.1, each under an
-/// address of its own and the ports of the node that it leads to. Needs no privileges.
+/// A TCP relay for every directed link between nodes that listen on 127.0.0.1. Each relay has its
+/// own loopback address, and uses its target node's port numbers. Needs no privileges.
 ///
-/// A connection that node a opens to node b goes through the relay a to b; what a says on it is the
-/// link a to b, and what b answers is the link b to a.
+/// A connection from node a to node b goes through the relay a to b. Its requests belong to the
+/// link a to b, and its responses to the link b to a.
 public final class Relays implements AutoCloseable {
 
     private final LinkTable table;
@@ -48,7 +48,7 @@ public final class Relays implements AutoCloseable {
         }
     }
 
-    /// Where node `from` finds node `to`.
+    /// Returns the address at which node `from` reaches node `to`.
     public static InetAddress address(int from, int to) {
         try {
             return InetAddress.getByAddress(
@@ -58,7 +58,7 @@ public final class Relays implements AutoCloseable {
         }
     }
 
-    /// Connections that are open, or wait to be opened.
+    /// Returns the number of open and pending connections.
     public int connections() {
         return connections.size();
     }

@@ -76,7 +76,7 @@ final class Tap implements AutoCloseable {
         }
     }
 
-    /// Waits for a frame, but not for long; its length, or 0 if none came.
+    /// Waits briefly for a frame. Returns its length, or 0 if none arrived.
     int read(MemorySegment into, MemorySegment poll) throws IOException {
         try {
             poll.set(JAVA_INT, 0, handle);
@@ -116,7 +116,7 @@ final class Tap implements AutoCloseable {
         }
     }
 
-    /// Room for [#read]'s second argument.
+    /// Allocates the buffer for [#read]'s second argument.
     static MemorySegment pollRoom(Arena memory) {
         return memory.allocate(POLL_BYTES, JAVA_INT.byteAlignment());
     }

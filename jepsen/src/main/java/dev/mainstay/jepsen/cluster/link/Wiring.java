@@ -8,21 +8,21 @@ import java.util.List;
 /// by paths that never are.
 public interface Wiring extends AutoCloseable {
 
-    /// One word for the report.
+    /// Returns a one-word name for the report.
     String name();
 
     Links links();
 
-    /// Address that a node binds its ports to.
+    /// Returns the address to which a node binds its ports.
     String listenHost();
 
-    /// Address under which clients reach the node.
+    /// Returns the address at which clients reach the node.
     String clientHost(int node);
 
-    /// Address under which node `from` finds node `to`; also its own.
+    /// Returns the address at which node `from` reaches node `to`, which may be the same node.
     String address(int from, int to);
 
-    /// What goes before the command that runs the node.
+    /// Returns the words to put before the command that runs the node.
     List<String> prefix(int node);
 
     @Override
