@@ -37,7 +37,7 @@ public final class AsyncKillLoop {
     private final LocalArena arena;
     private final Random random;
 
-    /// What each leader has acknowledged.
+    /// The rows that each leader acknowledged.
     private final List<List<Row>> terms = new ArrayList<>();
 
     private final Set<Long> read = ConcurrentHashMap.newKeySet();
@@ -133,7 +133,7 @@ public final class AsyncKillLoop {
         }
     }
 
-    /// @param isCutFirst then something is lost for certain
+    /// @param isCutFirst true to cut the leader's links before the kill, which guarantees a loss
     private void writeUntilKilled(boolean isCutFirst)
             throws IOException, InterruptedException, SQLException {
         int leader = leader();
@@ -163,7 +163,7 @@ public final class AsyncKillLoop {
         }
     }
 
-    /// The newest row of each writer, again and again, as that node has it.
+    /// Repeatedly reads each writer's newest row from the node's local state.
     private void readUntilKilled(Connection connection, List<AsyncWriter> writers) {
         var newest = "select id from written where id between ? and ? order by id desc limit 1";
         try (connection;
@@ -181,7 +181,7 @@ public final class AsyncKillLoop {
                 }
             }
         } catch (SQLException _) {
-            // Its node is gone.
+            // The node was killed.
         }
     }
 

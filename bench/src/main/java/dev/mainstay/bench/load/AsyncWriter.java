@@ -11,7 +11,7 @@ final class AsyncWriter implements Runnable {
     /// @param id as `ha.lost_commits` and the table show it
     record Row(long id, long begunNanos, long acknowledgedNanos) {}
 
-    /// To be read once the thread has ended.
+    /// Must be read only after the thread has ended.
     final List<Row> acknowledged = new ArrayList<>();
 
     private final Connection connection;
@@ -22,7 +22,7 @@ final class AsyncWriter implements Runnable {
         this.firstId = firstId;
     }
 
-    /// Adds one row; how long that took, in nanoseconds.
+    /// Inserts one row, and returns the latency in nanoseconds.
     long insert() throws SQLException {
         try (var insert = connection.prepareStatement("insert into written values (?)")) {
             long id = firstId + acknowledged.size();
@@ -41,7 +41,7 @@ final class AsyncWriter implements Runnable {
                 insert();
             }
         } catch (SQLException _) {
-            // Its leader is gone.
+            // The leader was killed.
         }
     }
 }

@@ -37,14 +37,14 @@ public final class Callers {
     private final AtomicLong calls = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
 
-    /// Nanoseconds.
+    /// The longest call's duration in nanoseconds.
     private final AtomicLong longest = new AtomicLong();
 
     private volatile boolean isOver;
 
-    /// Released builds may hang up on a call that was sent just before they told the client to go
-    /// elsewhere. Such calls are counted apart until a line on standard input says that the upgrade
-    /// is over. Volatile: set by the main thread.
+    /// Released builds may drop a call that was sent just before their GOAWAY. Such calls are
+    /// counted separately until a line on standard input ends the upgrade. Volatile, because the
+    /// main thread sets it.
     private volatile boolean hasOldNodes;
 
     private final AtomicLong cutOff = new AtomicLong();

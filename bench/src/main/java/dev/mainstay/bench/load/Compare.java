@@ -59,7 +59,7 @@ public final class Compare {
             prepare(right);
             for (var round = 1; round <= options.number("rounds"); round++) {
                 for (var phase : phases()) {
-                    // Who goes first changes too.
+                    // The order of the two sides alternates too.
                     if (round % 2 == 1) {
                         measure(round, phase, 0, left);
                         measure(round, phase, 1, right);
@@ -98,7 +98,7 @@ public final class Compare {
 
     private void measure(int round, Phase phase, int side, Target target)
             throws InterruptedException {
-        // A second of the same load first: the rate right after a change of load says nothing.
+        // Warms up for a second, because the rate right after a change of load is meaningless.
         target.run(phase, Duration.ofSeconds(1));
         var measured = target.run(phase, Duration.ofSeconds(options.number("seconds")));
         report.add(phase, side, measured);

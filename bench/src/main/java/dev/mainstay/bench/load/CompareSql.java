@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// `bench/compare sql`: pgbench on PostgreSQL with two streaming standbys, of which one must have
-/// each commit on disk, and on three nodes of Mainstay, in turns, on this machine.
+/// `bench/compare sql`: runs pgbench alternately on PostgreSQL and on three Mainstay nodes, all on
+/// this machine. PostgreSQL has two streaming standbys, one of which must have each commit on disk.
 public final class CompareSql {
 
     private static final Map<String, String> OPTIONS =
@@ -39,7 +39,7 @@ public final class CompareSql {
 
     private final Options options;
 
-    /// By load and clients: the rates of PostgreSQL, then those of Mainstay, a round each.
+    /// For each load and client count, one pair of rates per round: PostgreSQL's, then Mainstay's.
     private final Map<String, List<double[]>> rates = new LinkedHashMap<>();
 
     private record Side(String product, Map<String, String> environment) {}
@@ -73,7 +73,7 @@ public final class CompareSql {
             for (int round = 1; round <= options.number("rounds"); round++) {
                 for (var load : loads.entrySet()) {
                     for (var clients : options.text("clients").split(",", -1)) {
-                        // Who goes first changes.
+                        // The order of the two sides alternates.
                         boolean isTurned = round % 2 == 0;
                         double first =
                                 measure(sides.get(isTurned ? 1 : 0), load.getValue(), clients);

@@ -10,10 +10,11 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Medians over rounds, side by side, and the verdict. Confined to the thread of [Compare].
+/// Reports both sides' medians over the rounds, and the verdict. Confined to the thread of
+/// [Compare].
 ///
-/// A ratio is the median of the rounds' own: a shared machine changes its speed from one round to
-/// the next, and the median of one side may come from another round than that of the other.
+/// A ratio is the median of the per-round ratios, not the ratio of the medians. A shared machine's
+/// speed varies between rounds, and the two medians may come from different rounds.
 final class ComparisonReport {
 
     private static final double PUTS_AT_LEAST = 2.0;
@@ -38,7 +39,7 @@ final class ComparisonReport {
         jetcd[side] = rates;
     }
 
-    /// Whether every bar that was measured is met and no answer was wrong.
+    /// Returns true if every measured target is met and no response was wrong.
     boolean passed() {
         return wrong().isEmpty() && bars().stream().allMatch(Bar::isMet);
     }

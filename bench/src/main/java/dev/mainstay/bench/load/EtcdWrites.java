@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/// Writes over etcd's API alone: a failed one is unknown and not repeated, as etcd cannot tell a
-/// repetition. For the kill loop's own test on etcd, and for etcd's figures.
+/// Writes through etcd's API only. A failed write is unknown and is not retried, because etcd
+/// cannot detect duplicates. Used to validate the kill loop on etcd, and to measure etcd.
 final class EtcdWrites implements Writes {
 
     private static final int DEADLINE_SECONDS = 3;

@@ -19,7 +19,7 @@ final class Failover {
     // Published by the kill loop to all writers.
     private volatile @Nullable Kill current;
 
-    /// The leader is killed now.
+    /// Marks the moment at which the leader is killed.
     void killed() {
         current = new Kill();
     }

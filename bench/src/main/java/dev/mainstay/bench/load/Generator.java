@@ -69,7 +69,7 @@ final class Generator {
         return new Result(calls, latencies, wrong);
     }
 
-    /// Every key once, in order: the preparation of a key space.
+    /// Prepares a key space by putting every key once, in order.
     static void fill(KeySpace keys, ManagedChannel channel) {
         var method = RawRequests.PUT;
         for (var key = 0; key < keys.size(); key++) {
@@ -85,7 +85,7 @@ final class Generator {
         }
     }
 
-    /// One of the calls in flight; used again for the next.
+    /// One of the calls in flight. The slot is reused for the next call.
     private final class Slot extends ClientCall.Listener<byte[]> {
 
         private long startedAt;

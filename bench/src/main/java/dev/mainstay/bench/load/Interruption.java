@@ -19,7 +19,7 @@ enum Interruption {
 
     private static final Duration END = Duration.ofSeconds(60);
 
-    /// The option that says how many.
+    /// The command-line option that sets the number of these interruptions.
     final String option;
 
     final boolean endsNode;
@@ -29,7 +29,8 @@ enum Interruption {
         this.endsNode = endsNode;
     }
 
-    /// Returns when it is done; for [#STOP] also when the node has ended.
+    /// Interrupts the leader, and returns when that is complete. For [#STOP], it waits until the
+    /// node has exited.
     void strike(MainstayCluster cluster, int leader) throws IOException, SQLException {
         switch (this) {
             case KILL -> cluster.kill(leader);
@@ -51,7 +52,8 @@ enum Interruption {
         }
     }
 
-    /// Which nodes live, as whoever ends them says beforehand. Any thread.
+    /// Tracks which nodes are up. The caller must mark a node as down before ending it.
+    /// Thread-safe.
     static final class Lives {
 
         /// Odd while the node is down.
@@ -65,7 +67,7 @@ enum Interruption {
             changes.incrementAndGet(node);
         }
 
-        /// To be given to [#hasLivedSince].
+        /// Returns the node's current generation, to pass to [#hasLivedSince].
         int of(int node) {
             return changes.get(node);
         }

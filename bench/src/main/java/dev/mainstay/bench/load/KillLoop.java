@@ -14,8 +14,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.HdrHistogram.Histogram;
 
-/// `bench/killloop`: kills the leader again and again under 64 writers, starts it again each time,
-/// and then looks for acknowledged writes that are missing or were carried out twice.
+/// `bench/killloop`: repeatedly kills and restarts the leader under 64 writers, then checks for
+/// acknowledged writes that are missing or were applied twice.
 public final class KillLoop {
 
     private static final Map<String, String> OPTIONS =
@@ -79,7 +79,7 @@ public final class KillLoop {
     private void killAll(KvCluster cluster) throws IOException, InterruptedException {
         var random = new SplittableRandom(options.number("seed"));
         for (var kill = 1; kill <= options.number("kills"); kill++) {
-            // At no particular moment of the new leader's life.
+            // Kills at a random moment of the new leader's term.
             Thread.sleep(random.nextInt(200, 1_500));
             var leader = cluster.awaitLeader();
             failover.killed();

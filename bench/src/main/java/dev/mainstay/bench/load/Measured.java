@@ -26,7 +26,7 @@ record Measured(
         return latencies.getValueAtPercentile(percentile) / 1e6;
     }
 
-    /// Share of the whole machine that the generator took.
+    /// Returns the generator's share of the whole machine's CPU time.
     double ownShare() {
         var cores = Runtime.getRuntime().availableProcessors();
         return (double) ownCpu.toNanos() / time.toNanos() / cores;

@@ -33,8 +33,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Puts, gets, transactions, watches and leases on a bounded set of keys at all nodes, at a steady
-/// pace, one virtual thread per client.
+/// Runs puts, gets, transactions, watches and leases at a steady pace, on a bounded set of keys and
+/// on all nodes. Each client has a virtual thread.
 final class MixedLoad implements AutoCloseable {
 
     private static final int KEYS = 5_000;
@@ -68,8 +68,8 @@ final class MixedLoad implements AutoCloseable {
         start("watch", 6, this::watch);
     }
 
-    /// A node keeps notes of the last 64 MB of its log, whatever their age. Until there is so much,
-    /// its disk use rises.
+    /// Writes enough to reach steady disk use. A node keeps records of the last 64 MB of its log
+    /// regardless of age, so its disk use rises until then.
     static void fill(KvCluster cluster) throws InterruptedException {
         var channel = Channels.to(cluster.endpoint(cluster.awaitLeader()));
         try {
@@ -165,7 +165,7 @@ final class MixedLoad implements AutoCloseable {
                                         .build());
     }
 
-    /// A lease with a key; half of them are revoked, half expire.
+    /// Grants a lease with one key. Half of the leases are revoked, and half expire.
     private static void lease(ManagedChannel channel) {
         var leases =
                 LeaseGrpc.newBlockingStub(channel)
@@ -177,7 +177,7 @@ final class MixedLoad implements AutoCloseable {
         }
     }
 
-    /// Watches everything for some events, then leaves and comes back.
+    /// Watches all keys for a number of events, then cancels the watch.
     private void watch(ManagedChannel channel) throws InterruptedException {
         var create =
                 WatchCreateRequest.newBuilder()
@@ -194,7 +194,7 @@ final class MixedLoad implements AutoCloseable {
                 events += response == null ? 0 : response.getEventsCount();
             }
         } catch (TimeoutException e) {
-            // Nothing for a second: begin anew.
+            // No event came for a second, so the next step opens a new watch.
         } catch (StatusException e) {
             throw e.getStatus().asRuntimeException();
         } finally {

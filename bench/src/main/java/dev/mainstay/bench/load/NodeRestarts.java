@@ -30,7 +30,7 @@ final class NodeRestarts {
         this.lives = lives;
     }
 
-    /// Returns when all nodes know a leader.
+    /// Restarts a node, and returns when all nodes know a leader.
     void begin(int node) throws IOException {
         long begin = System.nanoTime();
         cluster.restart(node);
@@ -45,7 +45,7 @@ final class NodeRestarts {
         cluster.awaitAllReady(PATIENCE);
     }
 
-    /// Returns when it counts as living.
+    /// Waits until the restarted node counts as alive.
     void await(int node) {
         var comeback = underWay.remove(node);
         if (comeback != null) {

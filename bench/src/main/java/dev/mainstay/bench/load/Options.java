@@ -50,7 +50,7 @@ final class Options {
         return Integer.parseInt(text(name));
     }
 
-    /// The `--set key=value` for Mainstay's nodes.
+    /// Returns the `--set key=value` settings for Mainstay's nodes.
     String[] settings() {
         return settings.toArray(String[]::new);
     }

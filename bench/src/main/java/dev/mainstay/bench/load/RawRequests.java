@@ -34,18 +34,18 @@ final class RawRequests {
                 .toByteArray();
     }
 
-    /// A linearizable get of one key.
+    /// Encodes a linearizable get of one key.
     static byte[] get(byte[] key) {
         return RangeRequest.newBuilder().setKey(ByteString.copyFrom(key)).build().toByteArray();
     }
 
-    /// Whether a PutResponse carries a revision that a put can have.
+    /// Returns true if a PutResponse carries a plausible revision.
     static boolean isPutAnswer(byte[] answer) {
         var header = new Fields(answer, 0, answer.length).find(HEADER);
         return header != null && header.number(HEADER_REVISION) > 1;
     }
 
-    /// Whether a RangeResponse holds a first key whose value is `expected`.
+    /// Returns true if a RangeResponse's first key has the value `expected`.
     static boolean isGetAnswer(byte[] answer, byte[] expected) {
         var kv = new Fields(answer, 0, answer.length).find(RANGE_KVS);
         var value = kv == null ? null : kv.find(KV_VALUE);

@@ -59,8 +59,8 @@ final class Sampler {
                         disk.newest() / 1e6);
     }
 
-    /// Collects and counts in one pause: whatever is allocated between two commands is garbage, and
-    /// under load more than all that lives.
+    /// Returns the live heap size. One command both collects and counts, because under load the
+    /// garbage allocated between two commands would exceed the live data.
     private static double liveBytes(long pid) throws IOException {
         var matcher = TOTAL.matcher(jcmd(pid, "GC.class_histogram"));
         if (!matcher.find()) {

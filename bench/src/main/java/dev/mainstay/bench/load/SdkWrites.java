@@ -9,7 +9,7 @@ import dev.mainstay.client.Transaction;
 import dev.mainstay.jepsen.cluster.KvCluster;
 import java.time.Duration;
 
-/// Writes through the SDK: sent again until they are answered, carried out once.
+/// Writes through the SDK, which retries a write until it is answered and has it applied only once.
 final class SdkWrites implements Writes {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -47,7 +47,7 @@ final class Series {
                         100 * tolerance);
     }
 
-    /// By how much the fitted line is higher at the end than at the start.
+    /// Returns how much the fitted line rises from its start to its end.
     private double rise() {
         var kept = kept();
         var middle = (kept.size() - 1) / 2.0;

@@ -15,13 +15,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/// The wall clocks of a cluster's nodes: one is slow, one is right, one is fast, and which is which
-/// changes while they run. One thread.
+/// Skews the nodes' wall clocks so that one is slow, one is right and one is fast, and reassigns
+/// these roles while the nodes run. Used by one thread.
 final class SkewedClocks implements AutoCloseable {
 
     private static final Duration RECOVERY = Duration.ofSeconds(60);
 
-    /// What a node answers that has not caught up after its start.
+    /// The SQLSTATE from a node that is still catching up after its start.
     private static final String STARTING = "57P03";
 
     private final MainstayCluster cluster;
@@ -29,7 +29,7 @@ final class SkewedClocks implements AutoCloseable {
     private final Path folder;
     private final NodeClocks clocks;
 
-    /// Starts each node anew with a clock that can be moved, unless `error` is zero.
+    /// Restarts each node with an adjustable clock, unless `error` is zero.
     SkewedClocks(MainstayCluster cluster, Duration error) throws IOException {
         this.cluster = cluster;
         this.error = error;
@@ -41,7 +41,7 @@ final class SkewedClocks implements AutoCloseable {
         }
     }
 
-    /// Deals the errors anew. Each node that has caught up is asked whether it sees its own.
+    /// Reassigns the offsets randomly, and verifies that each caught-up node sees its offset.
     void move(Random random) throws SQLException {
         if (error.isZero()) {
             return;

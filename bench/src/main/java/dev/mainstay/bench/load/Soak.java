@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// `bench/soak`: minutes of mixed load with short retention; says of each node whether its memory,
-/// file handles and disk use stay flat once it has warmed up.
+/// `bench/soak`: runs a mixed load with short retention for minutes, and reports whether each
+/// node's memory, file handles and disk use stay flat after the warm-up.
 public final class Soak {
 
     private static final Map<String, String> OPTIONS =

@@ -24,18 +24,18 @@ public final class SqlCallers {
 
     private static final Map<String, String> OPTIONS = Map.of("hosts", "", "pause", "50");
 
-    /// For one transaction with all its tries.
+    /// The time limit for one transaction with all its retries.
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /// After these errors the transaction was not committed.
     private static final Set<String> REFUSED = Set.of("08001", "25006", "40001", "57P03");
 
-    /// After these errors it may have been.
+    /// After these errors the transaction may have been committed.
     private static final Set<String> UNKNOWN = Set.of("08003", "08006", "08007", "57P01");
 
     private static final String UNIQUE_VIOLATION = "23505";
 
-    /// What a transaction does beside adding its row.
+    /// The work that a transaction does besides adding its row.
     private enum Work {
         INSERT,
         ROW_LOCK,
@@ -81,7 +81,7 @@ public final class SqlCallers {
             threads.add(Thread.ofPlatform().start(() -> read(url)));
         }
         while (System.in.read() >= 0) {
-            // Whoever started this program ends it by closing its input.
+            // The parent process ends this program by closing its input.
         }
         isOver = true;
         for (var thread : threads) {
@@ -109,7 +109,8 @@ public final class SqlCallers {
         return failures.get() == 0 && commits > 0;
     }
 
-    /// A routed session on this node while it is up; for a number beyond the nodes, on the leader.
+    /// Returns the URL of a routed session that prefers this node. A number beyond the last node
+    /// means the leader.
     private String url(int node) {
         var order = new ArrayList<>(hosts);
         Collections.rotate(order, -node);
@@ -251,7 +252,7 @@ public final class SqlCallers {
             this.url = url;
         }
 
-        /// Runs a transaction until it has been committed; false if it has failed for good.
+        /// Retries a transaction until it commits. Returns false on a permanent failure.
         boolean repeat(Statements statements) {
             long begun = System.nanoTime();
             boolean mayBeCommitted = false;

@@ -24,15 +24,15 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.HdrHistogram.Histogram;
 
-/// `bench/killloop sql`: programs with all three hosts in their URL insert rows while the leader is
-/// killed, stopped or told to hand over, again and again; others read on each node. Then every
-/// acknowledged row must be there, on each node, once, and no read on a node that lived may have
-/// failed or said less than its mode promises.
+/// `bench/killloop sql`: clients with all three hosts in their URL insert rows while the leader is
+/// repeatedly killed, stopped or switched over, and other clients read on each node. Afterwards
+/// each node must have every acknowledged row exactly once. No read on a live node may have failed
+/// or been staler than its mode allows.
 ///
-/// With `--route leader` the writers are spread over all nodes, and only those of the node that
-/// ends may notice anything. With `--clock-minutes N` the nodes' clocks jump before each change of
-/// the leader, so that one is that much slow and one that much fast. With `--warmup N` the load
-/// runs for so many seconds before the first change.
+/// With `--route leader` the writers are spread over all nodes, and only those on the node that
+/// goes down may see errors. With `--clock-minutes N` the clocks jump before each leader change, so
+/// that one is N minutes slow and one N minutes fast. With `--warmup N` the load runs for N seconds
+/// before the first change.
 public final class SqlKillLoop {
 
     private static final Map<String, String> OPTIONS =
@@ -57,13 +57,13 @@ public final class SqlKillLoop {
     private final Lives lives = new Lives(NODES);
     private final SqlReaders readers = new SqlReaders(stop, lives);
 
-    /// By what happened to the leader, and to whom.
+    /// The writers' pauses, by kind of interruption and kind of writer.
     private final Map<String, Histogram> pauses = new TreeMap<>();
 
     private final List<SqlWriter> writers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
 
-    /// What writers were told that kept their connection.
+    /// Counts the errors on writers' connections that stayed open.
     private final Map<String, Long> refusals = new ConcurrentSkipListMap<>();
 
     private SqlKillLoop(Options options) {
@@ -80,7 +80,7 @@ public final class SqlKillLoop {
                 var clocks = new SkewedClocks(cluster, clockError)) {
             try (var connection = DriverManager.getConnection(jdbc(cluster, 0, 60));
                     var statement = connection.createStatement()) {
-                // Without a key, so that a row could be there twice.
+                // The table has no key, so that a duplicated row would show.
                 statement.execute("create table written (writer int, n int)");
                 SqlReaders.prepare(statement);
             }
@@ -100,7 +100,7 @@ public final class SqlKillLoop {
         }
     }
 
-    /// What the nodes said, in the file that `--journals` names.
+    /// Saves the nodes' logs in the file that `--journals` names.
     private void keepJournals(MainstayCluster cluster) throws IOException {
         if (!options.text("journals").isEmpty()) {
             Files.writeString(Path.of(options.text("journals")), cluster.journals());
@@ -144,7 +144,7 @@ public final class SqlKillLoop {
         return options.text("route").equals("leader");
     }
 
-    /// @param first the node that is tried first, counted round
+    /// @param first the node to try first, modulo the number of nodes
     private static String hosts(MainstayCluster cluster, int first) {
         var hosts = new ArrayList<String>();
         for (int node = 0; node < NODES; node++) {
@@ -220,8 +220,8 @@ public final class SqlKillLoop {
         }
     }
 
-    /// As an operator does before what is planned: a strict read returns when its node has applied
-    /// everything.
+    /// Waits until all nodes have caught up, as an operator would before planned work. A strict
+    /// read returns once its node has applied everything.
     private static void awaitCaughtUp(MainstayCluster cluster) {
         for (int node = 0; node < NODES; node++) {
             int port = cluster.sqlPort(node);

@@ -12,11 +12,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// One row that counts up, and readers of it on each node in each `ha.read_mode`: no read may fail
-/// on a node that lives, nor say less than its mode promises.
+/// Increments one row, and reads it on each node in each `ha.read_mode`. No read on a live node may
+/// fail or be staler than its mode allows.
 final class SqlReaders {
 
-    /// What a reader in `bounded` mode may miss.
+    /// The staleness allowed in `bounded` mode.
     private static final long STALENESS_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final long PAUSE_NANOS = 20_000_000;
@@ -25,14 +25,14 @@ final class SqlReaders {
     private final AtomicBoolean stop;
     private final Lives lives;
 
-    /// By when it was acknowledged.
+    /// The recent ticks, by time of acknowledgement.
     private final ConcurrentSkipListMap<Long, Tick> ticks = new ConcurrentSkipListMap<>();
 
     private final ConcurrentSkipListMap<String, Long> wrong = new ConcurrentSkipListMap<>();
     private final AtomicLong count = new AtomicLong();
     private final AtomicLong slowestNanos = new AtomicLong();
 
-    /// @param lsn which contains it
+    /// @param lsn an LSN that includes the tick's commit
     private record Tick(long value, String lsn) {}
 
     enum Mode {
@@ -53,7 +53,7 @@ final class SqlReaders {
         statement.execute("insert into tick values (0)");
     }
 
-    /// Counts up, over a URL with all hosts.
+    /// Increments the row until stopped, through a URL with all hosts.
     void tick(String url) {
         long value = 0;
         while (!stop.get()) {
@@ -61,7 +61,7 @@ final class SqlReaders {
                     var statement = connection.createStatement()) {
                 while (!stop.get()) {
                     value++;
-                    // One whose answer was lost may still come, after its successors.
+                    // An update whose response was lost may still be applied after later updates.
                     statement.execute("update tick set n = %d where n < %1$d".formatted(value));
                     long now = System.nanoTime();
                     var lsn = text(statement, "show ha.last_commit_lsn");
@@ -80,7 +80,7 @@ final class SqlReaders {
                 .formatted(port, mode.name().toLowerCase(java.util.Locale.ROOT));
     }
 
-    /// Whether that node answers a strict read now.
+    /// Returns true if the node serves a strict read now.
     static boolean readsStrictly(int port) {
         try (var connection = DriverManager.getConnection(url(port, Mode.STRICT));
                 var statement = connection.createStatement()) {
@@ -153,7 +153,7 @@ final class SqlReaders {
         }
     }
 
-    /// What was wrong, and how often.
+    /// Returns the violations with their counts.
     Map<String, Long> wrong() {
         return wrong;
     }

@@ -25,10 +25,10 @@ abstract sealed class SqlWriter implements Runnable {
 
     private final AtomicBoolean stop;
 
-    /// Volatile: begun by whoever changes the leader.
+    /// Volatile, because the thread that changes the leader replaces it.
     private volatile WritePause pause = new WritePause();
 
-    /// @param url with all hosts
+    /// @param url a URL with all hosts
     SqlWriter(int number, String url, AtomicBoolean stop) {
         this.number = number;
         this.url = url;
@@ -44,17 +44,17 @@ abstract sealed class SqlWriter implements Runnable {
         pause.acknowledged(startedAt, System.nanoTime());
     }
 
-    /// The leader changes now.
+    /// Starts measuring a pause, just before the leader changes.
     final WritePause beginPause() {
         var begun = new WritePause();
         pause = begun;
         return begun;
     }
 
-    /// A program with one connection, which it opens again after any error.
+    /// A writer with one JDBC connection, which it reopens after any error.
     static final class Jdbc extends SqlWriter {
 
-        /// By SQLSTATE, what was said on connections that lived on.
+        /// Counts the errors on connections that stayed open, by SQLSTATE and message.
         private final Map<String, Long> refusals;
 
         Jdbc(int number, String url, AtomicBoolean stop, Map<String, Long> refusals) {
@@ -68,7 +68,7 @@ abstract sealed class SqlWriter implements Runnable {
                 try (var connection = DriverManager.getConnection(url)) {
                     write(connection);
                 } catch (SQLException e) {
-                    // The next host, or the same one once it has a leader.
+                    // Reconnects to the next host, or to the same host once it has a leader.
                     LockSupport.parkNanos(PAUSE_NANOS);
                 }
             }
@@ -93,10 +93,10 @@ abstract sealed class SqlWriter implements Runnable {
         }
     }
 
-    /// A new `psql` for each row: what libpq does with several hosts.
+    /// A writer that runs a new `psql` for each row, to test libpq's multi-host handling.
     static final class Psql extends SqlWriter {
 
-        /// Each one is a process and a connection.
+        /// The pause between rows, since each row costs a process and a connection.
         private static final long REST_NANOS = 50_000_000;
 
         private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -22,7 +22,7 @@ final class Target implements AutoCloseable {
     private final KvCluster cluster;
     private final KeySpace keys;
     private final EventLoopGroup eventLoop;
-    // By node, then by connection.
+    // The channels to each node.
     private final List<List<ManagedChannel>> connections = new ArrayList<>();
 
     Target(KvCluster cluster, KeySpace keys, int connectionsPerNode) {
@@ -82,7 +82,7 @@ final class Target implements AutoCloseable {
         var _ = eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
-    // The calls in flight at the end are drained after the measured time.
+    // Scales CPU time to the measured period, because draining the last calls takes extra time.
     private static Duration scaled(Duration cpu, Duration time, Duration took) {
         return Duration.ofNanos((long) ((double) cpu.toNanos() * time.toNanos() / took.toNanos()));
     }
@@ -104,7 +104,7 @@ final class Target implements AutoCloseable {
                 .channelType(
                         Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
                 .directExecutor()
-                // One call is one call, and gRPC's buffer for repeating it costs time.
+                // Each call must be sent only once, and gRPC's retry buffer costs time.
                 .disableRetry()
                 .build();
     }

@@ -64,7 +64,7 @@ final class WriteAudit {
             wrong++;
             example("wrong: " + entry);
         }
-        // Nobody but this operation ever writes the key, so its versions are its executions.
+        // Only this operation writes the key, so the key's version counts its executions.
         if (entry.getVersion() != 1) {
             doubled++;
             example("doubled: " + entry);

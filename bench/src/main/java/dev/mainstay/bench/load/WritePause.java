@@ -2,8 +2,8 @@ package dev.mainstay.bench.load;
 
 import java.util.concurrent.TimeUnit;
 
-/// How long one writer waits while the leader changes: the longest time between two of its writes
-/// that were acknowledged, from just before the change until one that was begun after it.
+/// Measures one writer's pause during a leader change: the longest gap between acknowledged writes,
+/// from just before the change until a write that began after it.
 final class WritePause {
 
     private long last = System.nanoTime();
@@ -12,7 +12,7 @@ final class WritePause {
     private boolean isChanged;
     private boolean isOver;
 
-    /// The old leader leads no more.
+    /// Marks the moment at which the old leader has stopped leading.
     synchronized void changed() {
         changedAt = System.nanoTime();
         isChanged = true;

@@ -1,20 +1,20 @@
 package dev.mainstay.bench.load;
 
-/// How the kill loop writes: blocking, from many threads at once.
+/// The kill loop's write operations, which block and are called from many threads at once.
 interface Writes extends AutoCloseable {
 
     enum Answer {
         ACKNOWLEDGED,
-        /// It may or may not have been carried out.
+        /// The write may or may not have been applied.
         UNKNOWN,
-        /// It has certainly not been carried out.
+        /// The write was certainly not applied.
         REFUSED
     }
 
     Answer put(String key, String value) throws InterruptedException;
 
-    /// Adds one to the number under a key: a read, then a write on condition that nobody was
-    /// faster.
+    /// Increments the number under a key, by a read and a write that is conditional on the key
+    /// being unchanged.
     Answer increment(String key) throws InterruptedException;
 
     @Override

@@ -3,10 +3,11 @@ package dev.mainstay.jepsen.checker;
 import dev.mainstay.jepsen.history.Event;
 import dev.mainstay.jepsen.history.RunHistory;
 
-/// [ReadModesChecker] for calls whose answers have no revision. The writes count themselves, and
-/// each answer has that count as the fifth part of its value.
+/// Adapts [ReadModesChecker] to calls whose responses have no revision. The writes increment a
+/// counter, and each response has that count as the fifth element of its value.
 ///
-/// It is not written down as a revision, since [RevisionFloor] compares those of all workloads.
+/// The count is not recorded as a revision, because [RevisionFloor] compares revisions across all
+/// workloads.
 public final class CountedReadModes implements Checker {
 
     private static final int COUNT = 4;

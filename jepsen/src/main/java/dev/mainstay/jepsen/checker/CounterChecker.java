@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Counters whose every addition is carried out exactly once, however often it was sent.
+/// Checks that every addition to a counter is applied exactly once, however often it was sent.
 ///
-/// Calls, all of `[counter, …]`:
+/// Calls:
 ///
-/// - `add` of `[counter, id]`: adds one, sent again and again under one transaction id;
-/// - `repeat` of `[counter, id, revision]`: the same request again, after it was acknowledged;
-/// - `outcome` of `[counter, id, state, revision]`: what the store says became of it, for good;
+/// - `add` of `[counter, id]` adds one, with retries under one transaction id;
+/// - `repeat` of `[counter, id, revision]` resends an acknowledged addition;
+/// - `outcome` of `[counter, id, state, revision]` asks the store for the addition's final outcome;
 /// - `read` of `[counter, value]`;
-/// - `details` of `[counter, [[id, times], …]]`: how often each addition was carried out.
+/// - `details` of `[counter, [[id, times], …]]` reads how often each addition was applied.
 ///
-/// A read lies between the additions that were certainly in when it began and those that may be in
-/// when it ended. Once all outcomes are known, the bounds meet.
+/// A read's value must lie between the additions certainly committed when it began and those
+/// possibly committed when it ended. Once all outcomes are known, the bounds are equal.
 public final class CounterChecker implements Checker {
 
     private static final String COMMITTED = "committed";

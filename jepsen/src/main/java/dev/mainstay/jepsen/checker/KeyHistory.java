@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What keys held at each revision, put together from acknowledged writes and from what reads
-/// showed: the calls of [ReadModesChecker]. For one thread.
+/// Reconstructs each key's value at each revision, from the acknowledged writes and the reads in
+/// the calls of [ReadModesChecker]. Used by one thread.
 ///
-/// A write with unknown outcome gets its revision from the first read that shows its value; a
-/// delete cannot be told apart from another, so an unknown one excuses that its key is missing, but
-/// only one version of it: a delete takes effect at most once.
+/// A put with an unknown outcome gets its revision from the first read that shows its value.
+/// Deletes are indistinguishable, so an unknown delete may explain a missing key, but only for one
+/// version, because a delete takes effect at most once.
 final class KeyHistory {
 
     /// @param value 0 = the key does not exist

@@ -11,25 +11,25 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Leases live as long as they are kept alive, and not much longer.
+/// Checks that leases live as long as they are kept alive, and not much longer.
 ///
-/// Calls on leases, with times to live in seconds:
+/// Calls, with TTLs in seconds:
 ///
-/// - `grant` of `[lease, ttl]`; `keepalive` of `[lease, ttl]`, 0 if there is no such lease;
-/// - `attach` of `[lease]`: puts the one key that lives with it; `revoke` of `[lease]`;
-/// - `look` at `[lease, 1 or 0]`: a strict read whether the key exists;
-/// - `term` tells `[leader]`, and the term, as one node knows them.
+/// - `grant` of `[lease, ttl]`; `keepalive` of `[lease, ttl]`, with 0 if the lease does not exist;
+/// - `attach` of `[lease]`, which puts the lease's only key; `revoke` of `[lease]`;
+/// - `look` of `[lease, 1 or 0]`, a strict read of whether the key exists;
+/// - `term`, which reports `[leader]` and the term as one node knows them.
 ///
-/// Never early: until its time to live has passed since the last acknowledged renewal was *sent*,
-/// the key is there. Always in the end: once that time has passed since the last renewal *ended*,
-/// and again since the leader of that moment was first seen, and some slack, the key is gone, and
-/// the lease cannot be renewed. A new leader gives every lease its full time, so a change of
-/// leaders begins the wait anew.
+/// A lease must not expire early: its key exists until the TTL has passed since the last
+/// acknowledged renewal was *sent*. It must also expire eventually: the key is gone and renewals
+/// fail once the TTL plus some slack has passed, both since the last renewal *ended* and since the
+/// current leader was first seen. A new leader gives every lease its full TTL, so a leader change
+/// restarts the wait.
 public final class LeaseChecker implements Checker {
 
     private final long slackNanos;
 
-    /// @param slack for the expiry's way through the log
+    /// @param slack the time allowed for an expiry to go through the log
     public LeaseChecker(Duration slack) {
         slackNanos = slack.toNanos();
     }
@@ -127,7 +127,7 @@ public final class LeaseChecker implements Checker {
         return completion == null ? Long.MAX_VALUE : completion.nanos();
     }
 
-    /// @param until at least then it lives
+    /// @param until the time until which the lease must live
     private record Renewal(Op op, long until) {}
 
     private static final class OneLease {
@@ -159,7 +159,8 @@ public final class LeaseChecker implements Checker {
             return EventValues.number(op.value(), 1) == 0;
         }
 
-        /// Whether what is looked for was certainly made before.
+        /// Returns true if the key or lease that `op` observes was certainly created before `op`
+        /// began.
         boolean wasThere(Op op) {
             var made = op.function().equals("look") ? attach : grant;
             return made != null && made.isOk() && made.end() < op.begin();
@@ -169,7 +170,7 @@ public final class LeaseChecker implements Checker {
             return revoke != null && revoke.begin() < op.end();
         }
 
-        /// The acknowledged renewal that lasts longest.
+        /// Returns the acknowledged renewal that expires last.
         @Nullable Renewal longest() {
             @Nullable Renewal best = null;
             for (var op : renewals) {
@@ -182,7 +183,8 @@ public final class LeaseChecker implements Checker {
             return best;
         }
 
-        /// The last other call before `look` ended that may have renewed it, by its end.
+        /// Returns the possible renewal that ended last, among the other calls that began before
+        /// `look` ended.
         @Nullable Op lastRenewalBefore(Op look) {
             @Nullable Op last = null;
             for (var op : renewals) {

@@ -33,7 +33,7 @@ public final class Linearizability implements Checker {
         this(model, AT_MOST);
     }
 
-    /// @param atMost for all parts together
+    /// @param atMost the time limit for all parts together
     public Linearizability(Model model, Duration atMost) {
         this.model = model;
         this.atMost = atMost;

@@ -35,7 +35,8 @@ final class LinearizationSearch {
     private final int count;
     private final int initial;
     private final long deadlineNanos;
-    // Beginnings are 1..count, ends follow; HEAD closes the ring.
+    // A circular linked list through HEAD. Entries 1..count are the calls' starts, and the rest are
+    // their ends.
     private final int[] next;
     private final int[] previous;
     private final Step[] steps;
@@ -43,11 +44,12 @@ final class LinearizationSearch {
     private final long[] mark1;
     private final long[] mark2;
     private final Tried tried = new Tried();
-    // What is placed, in order, and the state before each.
+    // The placed calls in order, and the state before each.
     private final int[] placed;
     private final int[] before;
     private final BitSet endless = new BitSet();
-    // By state: how many unplaced calls happen there and nowhere else, and how many lead there.
+    // By state, how many unplaced calls can happen only in that state (`mustSee`), and how many
+    // produce it (`canBring`).
     private final int[] mustSee;
     private final int[] canBring;
     private int placedCount;
@@ -70,7 +72,7 @@ final class LinearizationSearch {
         mark2 = new long[count];
         placed = new int[count];
         before = new int[count];
-        // The same seed always: the same history takes the same way.
+        // A fixed seed makes the search deterministic.
         var random = new SplittableRandom(count);
         for (int i = 0; i < count; i++) {
             steps[i] = calls.get(i).step();
@@ -90,7 +92,7 @@ final class LinearizationSearch {
         }
     }
 
-    /// Keeps the two counts of unplaced calls.
+    /// Updates `mustSee` and `canBring` for one call.
     private void count(int call, int difference) {
         var step = steps[call];
         if (step.sees() != Model.IMPOSSIBLE && !endless.get(call)) {
@@ -101,7 +103,7 @@ final class LinearizationSearch {
         }
     }
 
-    /// The longest order tried; for explanations of small histories.
+    /// Returns the longest order tried, to explain a small history.
     List<Call> longest() {
         return Arrays.stream(longest).mapToObj(calls::get).toList();
     }
@@ -112,7 +114,7 @@ final class LinearizationSearch {
     }
 
     private void link() {
-        // Sorted by place; no two calls begin at one place, and of ends at one place the order
+        // Sorted by event index. No two calls start at the same index, and the order of equal ends
         // does not matter.
         List<long[]> entries = new ArrayList<>(2 * count);
         for (int i = 0; i < count; i++) {
@@ -170,7 +172,8 @@ final class LinearizationSearch {
         return Result.POSSIBLE;
     }
 
-    /// The state after a call that changes it; [Model#IMPOSSIBLE] if it leads nowhere.
+    /// Returns the state after a write, or [Model#IMPOSSIBLE] if the write does not fit or leads to
+    /// a dead end.
     private int after(int call, int state) {
         if (isObservation[call]) {
             return Model.IMPOSSIBLE;
@@ -185,8 +188,8 @@ final class LinearizationSearch {
         return isDeadEnd ? Model.IMPOSSIBLE : after;
     }
 
-    /// One pass is enough: what is placed takes its own end away, so the pass goes on to the first
-    /// end that stays.
+    /// Places all reads that fit the state. One pass suffices, because placing a read removes its
+    /// end, so the pass continues to the first remaining end.
     private void placeObservations(int state) {
         int entry = next[HEAD];
         while (entry != HEAD && entry <= count) {
@@ -213,7 +216,7 @@ final class LinearizationSearch {
         }
     }
 
-    /// Takes back the last call that could have been another, and what was placed after it. -1 if
+    /// Backtracks over the last placed write and the reads after it. Returns that write, or -1 if
     /// there is none.
     private int takeBack() {
         while (placedCount > 0) {
@@ -261,7 +264,7 @@ final class LinearizationSearch {
 
         boolean add(long placed1, long placed2, int state) {
             long a = placed1 ^ (state + 1) * GOLDEN;
-            // Zero means free.
+            // Zero marks a free slot.
             long b = placed2 == 0 ? 1 : placed2;
             if (3 * size > slots.length) {
                 grow();

@@ -24,7 +24,7 @@ public final class ListAppend implements Checker {
 
     private final IsolationLevel level;
 
-    /// @param level what the store claims
+    /// @param level the isolation level that the store claims
     public ListAppend(IsolationLevel level) {
         this.level = level;
     }
@@ -56,7 +56,7 @@ public final class ListAppend implements Checker {
         return CheckerVerdict.of(name(), anomalies.shown, counts);
     }
 
-    /// The first few of every name that is forbidden, and the number of all.
+    /// Counts all anomalies, and keeps the first few of each forbidden kind.
     private final class Shown {
 
         private final List<Anomaly> shown = new ArrayList<>();

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Fencing tokens do their work: they grow, and an old one changes nothing.
+/// Checks that fencing tokens increase, and that a write with an old token changes nothing.
 ///
-/// Calls: `acquire` of `[lock, token]`, `release` of `[lock, token]` (also by revoking its lease),
-/// `fenced` of `[lock, token, value]`: a write that relies on the lock being held. That two clients
-/// never hold a lock at one time is not claimed, and not checked.
+/// Calls: `acquire` of `[lock, token]`; `release` of `[lock, token]`, which may revoke the lease;
+/// and `fenced` of `[lock, token, value]`, a write conditional on holding the lock. Mutual
+/// exclusion in real time is neither claimed nor checked.
 public final class LockChecker implements Checker {
 
     @Override
@@ -127,7 +127,7 @@ public final class LockChecker implements Checker {
         }
     }
 
-    /// The greatest token given by a moment.
+    /// Finds the greatest token that was issued before a given event.
     private static final class Greatest {
 
         private final List<Op> byEnd;

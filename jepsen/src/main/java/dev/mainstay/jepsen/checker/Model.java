@@ -11,38 +11,40 @@ import java.util.Set;
 /// every part is.
 public interface Model {
 
-    /// What [Step#from] says of a state that the call does not fit.
+    /// The result of [Step#from] for a state that the call does not fit.
     int IMPOSSIBLE = Integer.MIN_VALUE;
 
-    /// Name of the part that the call is about.
+    /// Returns the name of the part that the call accesses.
     Object part(Op op);
 
-    /// State of every part before the first call.
+    /// Returns the state of every part before the first call.
     int initial();
 
-    /// The calls of one part, in the order of their beginnings. Left out are those that tell
-    /// nothing: they had no effect and no answer, or an effect that could be taken away without
-    /// making a possible history impossible.
+    /// Converts one part's operations to calls, in invocation order. Omits calls that carry no
+    /// information: those with neither an effect nor a response, and those whose effect can be
+    /// dropped without making a linearizable history non-linearizable.
     List<Call> calls(List<Op> ops);
 
     /// Returns true if removing `gone` cannot make a linearizable history non-linearizable.
     /// Counterexamples are shrunk only by such removals.
     boolean mayGo(List<Call> kept, Set<Call> gone);
 
-    /// The call in words, such as `wrote 5`.
+    /// Describes the call in words, such as `wrote 5`.
     String describe(Call call);
 
-    /// @param end place in the order of events before which it took effect; [Op#NEVER] if it may
-    ///   have had none
+    /// One call, as the search sees it.
+    ///
+    /// @param end the event index before which the call took effect; [Op#NEVER] if it may have had
+    ///   no effect
     record Call(Op op, long begin, long end, Step step) {
 
-        /// The same, if all that is known were known at this place already.
+        /// Returns this call as it appears in the history cut off at event index `place`.
         Call asOf(long place) {
             return end <= place ? this : new Call(op, begin, Op.NEVER, step);
         }
     }
 
-    /// What a call does to a state.
+    /// The effect of a call on a state.
     interface Step {
 
         /// Returns the state after the call, or [#IMPOSSIBLE] if the call cannot happen in this

@@ -18,7 +18,7 @@ final class Observations {
     private final Transactions txns;
     private final BiConsumer<String, Anomaly> found;
 
-    /// @param found takes every anomaly with its name
+    /// @param found receives every anomaly with its name
     Observations(Transactions txns, BiConsumer<String, Anomaly> found) {
         this.txns = txns;
         this.found = found;
@@ -106,7 +106,7 @@ final class Observations {
         }
     }
 
-    /// What a transaction itself did and saw, of one key.
+    /// One transaction's own appends to a key, and what it should read there.
     private static final class View {
         final List<Object> appended = new ArrayList<>();
         List<Object> expected = new ArrayList<>();
@@ -180,7 +180,7 @@ final class Observations {
         });
     }
 
-    /// The versions that a transaction read before its first append to the key.
+    /// Returns the versions that a transaction read before its first append to the same key.
     private Set<Version> updated(Txn txn) {
         Map<Object, Version> read = new HashMap<>();
         Set<Object> appended = new HashSet<>();

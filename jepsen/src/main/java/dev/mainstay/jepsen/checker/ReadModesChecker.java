@@ -33,7 +33,7 @@ public final class ReadModesChecker implements Checker {
 
     private static final String BOUNDED = "bounded:";
 
-    // Fewer may all have met a fault.
+    // With fewer reads than this, faults may explain why none was answered.
     private static final long CALLS_MIN = 50;
 
     @Override
@@ -73,7 +73,8 @@ public final class ReadModesChecker implements Checker {
         return findings.verdict();
     }
 
-    /// A mode whose reads are all refused keeps its promise, and is of no use.
+    /// Reports modes in which no read succeeded, because they would satisfy their guarantee
+    /// trivially.
     private static void judgeSilence(List<Op> ops, Findings findings) {
         Map<String, Long> unanswered = new TreeMap<>();
         var answered = new HashSet<String>();
@@ -111,10 +112,8 @@ public final class ReadModesChecker implements Checker {
             atLeast(read, then, "too-stale", findings);
         }
         if (staleness(read) >= 0) {
-            // Counted back from when it was answered, which is later than when it was asked; so a
-            // claim
-            // may be above the bound. The claim is in whole milliseconds, and may have been rounded
-            // down.
+            // The staleness is measured at the response, which is later than the request, so it may
+            // exceed the bound. It is in whole milliseconds, and may have been rounded down.
             var then = told.beforeNanos(begun - nanos(staleness(read) + 1));
             atLeast(read, then, "false-staleness", findings);
         }
@@ -187,7 +186,7 @@ public final class ReadModesChecker implements Checker {
         }
     }
 
-    /// What each node showed to those who asked it by name.
+    /// Checks that local reads pinned to a node never go back, unless the node may have restarted.
     private record Nodes(Findings findings, Restarts restarts) {
 
         private record Shown(long revision, long begin, long end) {}

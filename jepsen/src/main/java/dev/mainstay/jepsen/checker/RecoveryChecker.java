@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 public final class RecoveryChecker implements Consumer<Event> {
 
     private static final Duration MAJORITY = Duration.ofSeconds(60);
-    // After all nodes were down: each has to start, and to replay its log.
+    // The time limit after all nodes were down, because each must start and replay its log.
     private static final Duration ALL_STARTED = Duration.ofMinutes(4);
     private static final String ALL_WERE_DOWN = "/all";
-    // What SQL acknowledges has no revision.
+    // The SQL writes, whose acknowledgements carry no revision.
     private static final Set<String> SQL = Set.of("transfer", "txn");
-    // Fewer writes than this prove nothing: the suite itself may have stood still.
+    // Fewer attempted writes than this prove nothing, because the suite itself may have stalled.
     private static final int WRITES_MIN = 20;
 
     private final Findings findings = new Findings("recovery");
@@ -44,7 +44,7 @@ public final class RecoveryChecker implements Consumer<Event> {
 
     private void acceptFault(Event event) {
         judge();
-        // Faults carry their number there.
+        // A fault's events carry its number in the term.
         var number = event.about().term();
         if (event.isCompletion()) {
             open.remove(number);
@@ -84,7 +84,7 @@ public final class RecoveryChecker implements Consumer<Event> {
         }
     }
 
-    /// Of all events so far; to be asked once.
+    /// Returns the verdict on all events so far. Call it only once.
     public CheckerVerdict verdict() {
         judge();
         return findings.verdict();

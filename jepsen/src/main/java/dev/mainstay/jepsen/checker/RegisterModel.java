@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Registers with a name each: `read [key, value]`, `write [key, value]`, `cas [key, [old, new]]`.
+/// The [Model] of named registers, with the calls `read [key, value]`, `write [key, value]` and
+/// `cas [key, [old, new]]`.
 ///
-/// An absent value is 0. A read in another mode than `strict` promises something else and is left
-/// out.
+/// An absent value is 0. Reads in modes other than `strict` have other guarantees, and are omitted.
 ///
-/// Calls of unknown outcome make the search costly, so as few as possible are kept: if nobody can
-/// have seen its value, it does not matter whether one happened. (One that was seen needs no end of
-/// its own: who saw it cannot be placed before it.)
+/// Calls with unknown outcomes make the search expensive, so such a call is dropped if no client
+/// can have seen its value. If a client did see it, the call needs no end, because the reader
+/// cannot be placed before it.
 public final class RegisterModel implements Model {
 
     private static final int ABSENT = 0;
@@ -49,7 +49,7 @@ public final class RegisterModel implements Model {
         }
     }
 
-    /// Its outcome may be unknown: without effect it need not be in the order at all.
+    /// A compare-and-set. If its outcome is unknown, the order may omit it.
     private record Swap(int sees, int brings) implements RegisterStep {
         @Override
         public int from(int state) {
@@ -149,7 +149,7 @@ public final class RegisterModel implements Model {
     private static List<Call> pruned(List<Call> calls) {
         var kept = calls;
         while (true) {
-            // A swap that is left out has not seen anything. So again, until nothing changes.
+            // Dropping a swap also drops its observation, so repeat until nothing changes.
             var next = prunedOnce(kept);
             if (next.size() == kept.size()) {
                 return kept;
@@ -169,7 +169,7 @@ public final class RegisterModel implements Model {
         }
         List<Call> kept = new ArrayList<>();
         for (var call : calls) {
-            // It may be what made a comparison fail.
+            // An unknown write may be the reason why a comparison failed.
             boolean isNeeded = seen.contains(call.step().brings()) || lastMismatch > call.begin();
             if (!call.op().isUnknown() || isNeeded) {
                 kept.add(call);
@@ -178,8 +178,8 @@ public final class RegisterModel implements Model {
         return kept;
     }
 
-    /// Nobody kept may have seen what is gone, and between what is gone and a comparison that
-    /// failed afterwards there must be another write: it hides the difference.
+    /// Allows the removal if no kept call saw a removed value, and another write separates each
+    /// removed write from any later failed comparison.
     @Override
     public boolean mayGo(List<Call> kept, Set<Call> gone) {
         Set<Integer> seen = new HashSet<>();

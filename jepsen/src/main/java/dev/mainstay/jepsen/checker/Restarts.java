@@ -8,10 +8,10 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// When a node may have been restarted, as the faults of a history tell. Immutable.
+/// Derives from a history's faults when a node may have been restarted. Immutable.
 ///
-/// A fault counts unless its name says that processes live through it. One whose end names its
-/// targets, as a list under `targets` of node numbers, counts for these only.
+/// A fault counts unless its name shows that processes survive it. If its end event lists node
+/// numbers under `targets`, it counts only for those nodes.
 final class Restarts {
 
     private static final List<String> SURVIVED =
@@ -33,7 +33,7 @@ final class Restarts {
         faults = history.faults().stream().filter(fault -> !isSurvived(fault.function())).toList();
     }
 
-    /// Whether the node may have been restarted between two events.
+    /// Returns true if the node may have been restarted between two events.
     boolean mayHaveHit(String node, long from, long to) {
         for (var fault : faults) {
             var completion = fault.completion();
@@ -50,7 +50,7 @@ final class Restarts {
         return SURVIVED.stream().anyMatch(name::contains);
     }
 
-    /// Also if the end of the fault does not tell its targets.
+    /// Returns true if the fault targeted the node, or if its end event lists no targets.
     static boolean isTarget(@Nullable Event healed, String node) {
         var what = healed == null ? null : healed.value();
         if (!(what instanceof Map<?, ?> map) || !(map.get("targets") instanceof List<?> targets)) {

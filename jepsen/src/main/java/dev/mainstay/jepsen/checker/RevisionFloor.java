@@ -22,7 +22,7 @@ public final class RevisionFloor implements Checker {
         return "revision-floor";
     }
 
-    /// The greatest revision told so far, and by which event.
+    /// The highest revision acknowledged so far, and the event that carried it.
     private record Floor(long revision, long event) {}
 
     private record Begun(Event invoke, Floor floor) {}
@@ -34,7 +34,8 @@ public final class RevisionFloor implements Checker {
         return pass.verdict();
     }
 
-    /// The check event by event, for what does not fit into memory. For one thread.
+    /// The streaming form of the check, for histories that do not fit in memory. Used by one
+    /// thread.
     public static final class Pass implements Consumer<Event> {
 
         private final Findings findings = new Findings("revision-floor");

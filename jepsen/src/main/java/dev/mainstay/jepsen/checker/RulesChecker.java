@@ -10,16 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Rules that a database keeps by itself.
+/// Checks the constraints that the database enforces itself.
 ///
 /// Calls:
 ///
-/// - `take` of `[name, owner, number]`: a name that only one owner can have, and a sequence's
-///   number, which the answer tells;
-/// - `look` of `[names too many, numbers too many, orphans, on duty]`, from each node;
-/// - `names` of `[[name, owner, number], …]`: all that a node has at the end.
+/// - `take` of `[name, owner, number]` claims a unique name, and returns a number from a sequence;
+/// - `look` of `[duplicate names, duplicate numbers, orphans, on duty]` counts rows on one node;
+/// - `names` of `[[name, owner, number], …]` reads all of a node's names at the end.
 ///
-/// All other calls change what `look` counts.
+/// All other calls change the rows that `look` counts.
 public final class RulesChecker implements Checker {
 
     @Override
@@ -67,7 +66,7 @@ public final class RulesChecker implements Checker {
         }
     }
 
-    /// Of what was acknowledged, no name and no number is there twice.
+    /// Checks that no name and no number was acknowledged twice.
     private static void judgeTold(Iterable<Op> takes, Findings findings) {
         Map<Long, Op> names = new HashMap<>();
         Map<Long, Op> numbers = new HashMap<>();

@@ -12,11 +12,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Sets that only grow: what is known to be in stays in, and nobody reads what nobody added.
+/// Checks grow-only sets: no known element disappears, and no read returns an element that nobody
+/// added.
 ///
 /// Calls: `add` of `[set, element]` and strict `read` of `[set, [element, …]]`. An element is known
-/// from its acknowledgement, or from the end of the first read that has it, whichever came first;
-/// every read that begins later must have it.
+/// from its acknowledgement, or from the end of the first read that contains it, whichever is
+/// earlier. Every read that begins later must contain it.
 public final class SetChecker implements Checker {
 
     @Override
@@ -150,7 +151,7 @@ public final class SetChecker implements Checker {
             }
         }
 
-        /// What proves first that it is in; null if nothing does.
+        /// Returns the first call that proves the element to be in the set, or null if none does.
         @Nullable Op known() {
             if (!add.isOk()) {
                 return firstSeen;

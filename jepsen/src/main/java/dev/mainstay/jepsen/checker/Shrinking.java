@@ -43,7 +43,8 @@ final class Shrinking {
         return calls;
     }
 
-    /// The shortest beginning that is impossible. Beginnings of a possible history are possible.
+    /// Keeps only the shortest non-linearizable prefix. Binary search works, because every prefix
+    /// of a linearizable history is linearizable.
     private void cutTail() {
         var ends = calls.stream().map(Call::end).sorted().distinct().toList();
         int possible = -1;
@@ -66,12 +67,13 @@ final class Shrinking {
         return calls.stream()
                 .filter(call -> call.begin() < place)
                 .map(call -> call.asOf(place))
-                // What had not ended by then has seen nothing yet.
+                // A read that had not ended by then has observed nothing.
                 .filter(call -> call.end() <= place || !call.step().isObservation())
                 .toList();
     }
 
-    /// Observations first: a write can go only after all who saw it.
+    /// Tries to remove chunks of calls. Reads go first, because a write can be removed only after
+    /// all reads that saw it.
     private void leaveOut(int chunk) {
         for (int i = 0; i < 2; i++) {
             boolean observations = i == 0;
@@ -98,8 +100,8 @@ final class Shrinking {
         }
     }
 
-    /// Calls that need not have happened, and whose effect nobody can have seen any more. Without
-    /// them an impossible history stays impossible, and the search is quick.
+    /// Removes calls that may not have happened and whose effect no kept call saw. That preserves a
+    /// violation, and speeds up the search.
     private void leaveOutIdle(List<Call> kept) {
         for (var call : List.copyOf(kept)) {
             if (call.end() == Op.NEVER) {

@@ -18,17 +18,17 @@ final class StronglyConnectedComponents {
     private final int kinds;
     private final boolean isSpaced;
     private final List<int[]> knots = new ArrayList<>();
-    // By state: the part it belongs to.
+    // The component of each state.
     private final int[] part;
-    // Of the last cycle looked for. By state: the edge by which it was reached, and from where.
+    // The state of the last cycle search: which states it reached, by which edge, and from where.
     private final BitSet reached = new BitSet();
     private final int[] arrival;
     private final int[] cameFrom;
     private final int[] queue;
     private long edgesVisited;
 
-    /// @param kinds of the edges that count
-    /// @param isSpaced never two [DependencyGraph#RW] in a row
+    /// @param kinds a mask of the edge kinds to follow
+    /// @param isSpaced true to forbid two [DependencyGraph#RW] edges in a row
     StronglyConnectedComponents(DependencyGraph graph, int kinds, boolean isSpaced) {
         this.graph = graph;
         this.kinds = kinds;
@@ -41,17 +41,17 @@ final class StronglyConnectedComponents {
         new Tarjan(states).run();
     }
 
-    /// The states of each part with more than one.
+    /// Returns the states of each component that has more than one.
     List<int[]> all() {
         return knots;
     }
 
-    /// How many edges were looked at in search of cycles.
+    /// Returns how many edges the cycle searches have visited.
     long edgesVisited() {
         return edgesVisited;
     }
 
-    /// The edges of these kinds within the knot, each of which begins a cycle.
+    /// Returns the component's internal edges of the given kinds, each of which starts a cycle.
     List<Integer> edges(int[] component, int some) {
         List<Integer> edges = new ArrayList<>();
         for (int state : component) {
@@ -65,8 +65,8 @@ final class StronglyConnectedComponents {
         return edges;
     }
 
-    /// A shortest cycle that begins with this edge and goes on by edges of these kinds; empty if
-    /// there is none.
+    /// Returns a shortest cycle that starts with this edge and continues with edges of the given
+    /// kinds; empty if there is none.
     List<Integer> cycle(int first, int some) {
         int goal = 2 * graph.from(first);
         int start = next(goal, first, kinds);

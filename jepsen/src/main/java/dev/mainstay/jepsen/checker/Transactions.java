@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// All transactions of a history, the order of versions of every key, and who committed.
+/// A history's transactions, the version order of every key, and the set of committed transactions.
 ///
-/// @param committed those that were acknowledged, and those of unknown outcome of which anybody saw
-///   an append: then all of it happened
-/// @param flaws why nothing can be told; empty if all is well
+/// @param committed the acknowledged transactions, and those with an unknown outcome of which a
+///   read saw an append
+/// @param flaws the reasons why the history cannot be checked; normally empty
 record Transactions(
         List<Txn> all, Map<Object, VersionOrder> chains, BitSet committed, List<String> flaws) {
 

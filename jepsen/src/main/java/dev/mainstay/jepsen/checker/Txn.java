@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A transaction over lists: `[["r", key, elements], ["append", key, element], …]`.
 ///
-/// @param id its place among all of the history
-/// @param micros in their order; of a transaction that did not end well, the appends only
+/// @param id the transaction's index among all in the history
+/// @param micros the micro-operations in order; only the appends if the transaction was not
+///   acknowledged
 record Txn(int id, Op op, List<Micro> micros) {
 
     private static final String LOOK = "look";

@@ -20,10 +20,10 @@ final class VersionOrder {
 
     static final int NOBODY = -1;
 
-    /// Who appended an element.
+    /// The transaction that appended an element.
     static final class Writer {
         final Txn txn;
-        // Whether it is its last append to the key.
+        // True if this is the transaction's last append to the key.
         boolean isFinal = true;
 
         Writer(Txn txn) {
@@ -35,7 +35,7 @@ final class VersionOrder {
         }
     }
 
-    /// A read and whose it was.
+    /// A read and its transaction.
     record Sight(Txn reader, Txn.Read read) {}
 
     final Object key;
@@ -43,12 +43,14 @@ final class VersionOrder {
     private @Nullable Writer lastWriter;
     private @Nullable Sight longest;
     private final List<Sight> incompatible = new ArrayList<>();
-    // The same, as objects: to compare all elements would take long.
+    // The incompatible reads by identity, because comparing their elements would be slow.
     private final Set<Txn.Read> misfits = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<Object> observed = new HashSet<>();
-    // By place in the longest read: the committed transaction that appended, NOBODY if none did.
+    // For each position in the longest read, the committed transaction that appended the element,
+    // or NOBODY.
     private int[] writerAt = {};
-    // By place: the first one from there on with a committed writer; the length if there is none.
+    // For each position, the first position at or after it with a committed writer, or the length
+    // if there is none.
     private int[] nextAt = {};
     private List<Integer> unobserved = List.of();
 
@@ -56,7 +58,8 @@ final class VersionOrder {
         this.key = key;
     }
 
-    /// False if the element was appended before: then nothing can be told from reads of it.
+    /// Adds an append. Returns false if the element was already appended, which makes reads of it
+    /// ambiguous.
     boolean append(Txn txn, Object element) {
         var writer = new Writer(txn);
         if (lastWriter != null && lastWriter.isBy(txn)) {
@@ -84,7 +87,7 @@ final class VersionOrder {
         return elements.equals(all.subList(0, elements.size()));
     }
 
-    /// What anybody is known to have seen of this key. After all comparisons.
+    /// Returns every element of this key that any read saw. Call it after all comparisons.
     Set<Object> observed() {
         if (observed.isEmpty()) {
             observed.addAll(order());
@@ -119,7 +122,7 @@ final class VersionOrder {
         unobserved = List.copyOf(late);
     }
 
-    /// The elements in the order in which they were appended, as far as anybody saw.
+    /// Returns the elements in append order, as far as any read saw them.
     List<?> order() {
         return longest == null ? List.of() : longest.read().elements();
     }
@@ -128,7 +131,7 @@ final class VersionOrder {
         return longest;
     }
 
-    /// Reads that are no beginning of the longest one.
+    /// Returns the reads that are not a prefix of the longest read.
     List<Sight> incompatible() {
         return incompatible;
     }
@@ -137,12 +140,14 @@ final class VersionOrder {
         return element == null ? null : writers.get(element);
     }
 
-    /// Committed transactions with an append that nobody saw: all come after the longest read.
+    /// Returns the committed transactions with an append that no read saw. They all follow the
+    /// longest read.
     List<Integer> unobserved() {
         return unobserved;
     }
 
-    /// Place of the first committed append at or after this place; the length if there is none.
+    /// Returns the position of the first committed append at or after `place`, or the length if
+    /// there is none.
     int nextAt(int place) {
         return nextAt[place];
     }
@@ -151,7 +156,7 @@ final class VersionOrder {
         return writerAt[place];
     }
 
-    /// Whether this read shows a beginning of the order.
+    /// Returns true if the read is a prefix of the order.
     boolean isCompatible(Txn.Read read) {
         return !misfits.contains(read);
     }

@@ -45,7 +45,7 @@ public final class WatchChecker implements Checker {
         this(false);
     }
 
-    /// @param othersCompact whether others than the history's clients may have compacted
+    /// @param othersCompact true if clients outside the history may have compacted
     public WatchChecker(boolean othersCompact) {
         this.othersCompact = othersCompact;
     }
@@ -73,14 +73,14 @@ public final class WatchChecker implements Checker {
         }
     }
 
-    /// From an open to the next: what one watcher saw, in order.
+    /// The events that one watcher received between one open and the next, in order.
     private static final class Segment {
 
         private final Op open;
         private final long start;
         private final List<Batch> batches = new ArrayList<>();
 
-        /// The revision up to which all was given.
+        /// The revision up to which everything was delivered.
         private long upTo;
 
         private long progress;
@@ -132,7 +132,7 @@ public final class WatchChecker implements Checker {
 
         private void take(Op op) {
             if (op.function().equals("compact")) {
-                // From its beginning on, whatever came of it.
+                // A compaction counts from its invocation, whatever its outcome.
                 compacted = Math.max(compacted, EventValues.number(op.value(), 0));
                 return;
             }
@@ -237,7 +237,8 @@ public final class WatchChecker implements Checker {
             segment.upTo = Math.max(segment.upTo, revision);
         }
 
-        /// The compacted revision must have been asked for, unless somebody else may have asked.
+        /// Checks that a watch ended as compacted only if it was behind, and only at a revision
+        /// that a client asked to compact, unless others may compact too.
         private void takeCompacted(Op op) {
             findings.count("compacted watches", 1);
             if (!othersCompact && EventValues.number(op.value(), 1) > compacted) {

@@ -29,7 +29,7 @@ final class WatchTruth {
         }
     }
 
-    /// @param source the write, or else the event that first showed it
+    /// @param source the write, or else the watch event that first showed the revision
     record Revision(Set<Change> changes, Op source) {}
 
     private final Findings findings;
@@ -47,7 +47,7 @@ final class WatchTruth {
         return revisions;
     }
 
-    /// The keys that an unknown write may have changed without anybody seeing it.
+    /// Returns the keys that a write with an unknown outcome may have changed unseen.
     Set<String> doubtful() {
         Set<String> keys = new TreeSet<>(unknownDeletes.keySet());
         for (var put : putOf.entrySet()) {
@@ -60,7 +60,7 @@ final class WatchTruth {
         return keys;
     }
 
-    /// All writes, before the first [#learnSeen].
+    /// Adds a write. Call it for all writes before the first [#learnSeen].
     void learnWrite(Op write) {
         findings.count("writes", 1);
         Set<Change> changes = new TreeSet<>();
@@ -108,7 +108,7 @@ final class WatchTruth {
         }
     }
 
-    /// What one watcher saw of one revision, whole.
+    /// Adds and checks all changes that one watcher saw at one revision.
     void learnSeen(long revision, Set<Change> changes, Op seen) {
         var known = revisions.get(revision);
         if (known == null) {

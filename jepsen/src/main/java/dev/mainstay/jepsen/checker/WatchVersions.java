@@ -69,7 +69,7 @@ final class WatchVersions {
     private void checkEvent(long revision, @Nullable Object event, Op op) {
         var ofKey = states.get(EventValues.text(event, 1));
         var now = ofKey == null ? null : ofKey.get(revision);
-        // Another value than ours was named already.
+        // A wrong value has already been reported elsewhere.
         if (ofKey == null || now == null || now.value() != EventValues.number(event, 2)) {
             return;
         }

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// A primary of the PostgreSQL that is installed on this machine, with any number of streaming
-/// standbys; fsync is on. A commit waits for one of them.
+/// Runs a primary of the locally installed PostgreSQL, with any number of streaming standbys and
+/// with fsync on. If there are standbys, a commit waits for one of them.
 public final class PostgresServers implements AutoCloseable {
 
     private static final Duration COMMAND = Duration.ofMinutes(2);

@@ -27,16 +27,17 @@ final class DurableImage {
 
     private record Name(long id, boolean isDirectory) {}
 
-    /// Takes what stands there for synced when the next process comes.
+    /// Discards the image, so that the next process treats the directory's current content as
+    /// synced.
     void forget() throws IOException {
         Directories.delete(folder);
         Files.createDirectories(folder);
     }
 
-    /// Puts what was synced in the place of what was written.
+    /// Replaces the directory's content with what was synced.
     ///
-    /// @return how many files have other bytes than before, or are gone, or are back; empty if no
-    ///   process has come to the directory since the last time
+    /// @return how many files changed, vanished or reappeared; empty if no process has used the
+    ///   directory since the last restore
     OptionalInt restore() throws IOException {
         var names = durableNames();
         if (names.isEmpty()) {
@@ -55,7 +56,7 @@ final class DurableImage {
         return OptionalInt.of(lost);
     }
 
-    /// By directory: what is in it.
+    /// Returns each directory's durable entries, by directory id.
     private Map<Long, Map<String, Name>> durableNames() throws IOException {
         var journal = folder.resolve("journal");
         Map<Long, Map<String, Name>> names = new HashMap<>();
@@ -64,7 +65,7 @@ final class DurableImage {
         }
         var record = new ArrayList<String>();
         for (var line : Files.readString(journal).lines().toList()) {
-            // What comes after the last end was being written when the process was killed.
+            // Lines after the last `end` were being written when the process was killed.
             if (line.equals("end")) {
                 take(names, record);
                 record.clear();
@@ -105,7 +106,7 @@ final class DurableImage {
     private static void link(Map<Long, Map<String, Name>> names, String[] words) {
         var name = new Name(Long.parseLong(words[2]), words[3].equals("d"));
         if (words[4].equals("1")) {
-            // It has only this name: it was renamed, and that has become durable.
+            // This is the file's only name, so a rename has become durable.
             names.values().forEach(entries -> entries.values().removeIf(name::equals));
         }
         names.computeIfAbsent(Long.parseLong(words[1]), _ -> new TreeMap<>()).put(words[5], name);
@@ -163,7 +164,7 @@ final class DurableImage {
         }
     }
 
-    // The directory may be a mounted disk.
+    // Moves a tree file by file, because the target may be on another file system.
     private static void move(Path from, Path to) throws IOException {
         if (!Files.isDirectory(from)) {
             Files.move(from, to);

@@ -29,16 +29,16 @@ public final class EmulatedDevices {
     private final NodeDisks disks;
     private final NodeClocks clocks;
 
-    /// When names in a directory become durable: created, renamed and removed ones.
+    /// The rule for when created, renamed and removed directory entries become durable.
     public enum Names {
-        /// By a sync of the directory; that of a file, also by a sync of the file. The harshest
-        /// that Linux' file systems may do.
+        /// An entry becomes durable when its directory is synced, or its file is. This is the
+        /// weakest behaviour that Linux file systems may have.
         LOOSE,
-        /// By any sync after it: what ext4 and XFS do by default.
+        /// An entry becomes durable with any later sync, as ext4 and XFS do by default.
         ORDERED
     }
 
-    /// What a loss of power takes.
+    /// Creates the [Power] of an arena.
     private interface Powers {
         Power over(Path folder, LocalArena arena, List<ShimControl> controls) throws IOException;
     }
@@ -53,18 +53,18 @@ public final class EmulatedDevices {
         this.clocks = new NodeClocks(controls);
     }
 
-    /// Why it cannot be done on this machine, one line; empty if it can.
+    /// Returns a one-line reason why emulation is impossible on this machine, or empty if it works.
     public static Optional<String> obstacle() {
         return Shim.obstacle();
     }
 
-    /// Why the disks of [#onKernelDisks] cannot be had on this machine.
+    /// Returns the reason why [#onKernelDisks] is impossible on this machine, or empty if it works.
     public static Optional<String> obstacleToKernelDisks() throws IOException {
         return LoopDisks.obstacle();
     }
 
-    /// @param folder for what is kept about the disks
-    /// @param of where each node's data is; asked when the node is started or loses power
+    /// @param folder holds the emulation's state
+    /// @param of returns a node's data directory; called when the node starts or loses power
     public static EmulatedDevices in(Path folder, int nodes, IntFunction<Path> of, Names names)
             throws IOException {
         var controls = ShimControl.createAll(folder, nodes);
@@ -72,7 +72,7 @@ public final class EmulatedDevices {
         return new EmulatedDevices(Shim.library(), of, controls, platters);
     }
 
-    /// Puts it under the nodes of an arena that has not started.
+    /// Configures an arena, before it starts, to use emulated disks and clocks.
     public static void under(ArenaBuilder plan, Names names) {
         under(
                 plan,
@@ -80,7 +80,8 @@ public final class EmulatedDevices {
                         new EmulatedPower(folder, arena::directory, names, controls));
     }
 
-    /// The same, with a real file system for each node, for the loss of power. Needs root.
+    /// Works like [#under], but simulates power loss on a real file system for each node. Needs
+    /// root.
     public static void onKernelDisks(ArenaBuilder plan) {
         var disks = new AtomicReference<LoopDisks>();
         under(
@@ -122,8 +123,8 @@ public final class EmulatedDevices {
         return clocks;
     }
 
-    /// For the node's next process, whose data directory must exist. A directory that is empty is a
-    /// new disk.
+    /// Returns the environment for the node's next process. The data directory must exist, and
+    /// counts as a new disk if it is empty.
     public Map<String, String> environment(int node) {
         try {
             var environment = new HashMap<>(power.beforeStart(node));

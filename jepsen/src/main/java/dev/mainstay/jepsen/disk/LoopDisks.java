@@ -21,8 +21,8 @@ final class LoopDisks implements Power {
 
     private static final String SIZE = "1G";
     private static final Duration COMMAND = Duration.ofSeconds(30);
-    // The kernel must not write by itself what nobody asked to be synced: the journal every ten
-    // minutes only, and no sync of its own for a file that replaces another.
+    // The mount options keep the kernel from syncing unasked: it commits the journal only every ten
+    // minutes, and does not flush a file that replaces another.
     private static final String OPTIONS = "loop,commit=600,noauto_da_alloc";
 
     private final Path folder;
@@ -35,7 +35,7 @@ final class LoopDisks implements Power {
         this.leftOvers = leftOvers;
     }
 
-    /// Why it cannot be done here.
+    /// Returns the reason why loop disks are unavailable here, or empty if they work.
     static Optional<String> obstacle() throws IOException {
         if (Shim.obstacle().isPresent()) {
             return Shim.obstacle();
@@ -60,7 +60,7 @@ final class LoopDisks implements Power {
         return disks;
     }
 
-    /// Where the node's data is to be.
+    /// Returns the node's data directory.
     Path directory(int node) {
         return mounted(node).resolve("data");
     }
@@ -75,7 +75,7 @@ final class LoopDisks implements Power {
     public OptionalInt lose(int node, Runnable kill) throws IOException {
         run(Shim.cut().toString(), mounted(node).toString());
         kill.run();
-        // Of a file system that is off, names and sizes are still those that the node saw.
+        // A file system that was shut down still shows the names and sizes that the node saw.
         var before = sizes(directory(node));
         unmount(node);
         mount(node);
@@ -97,7 +97,7 @@ final class LoopDisks implements Power {
     }
 
     private void unmount(int node) {
-        // A killed process may be a moment slower than the news of its end.
+        // A killed process may hold its files for a moment after it is reported gone.
         Await.until(
                 "the disk of node %d is free".formatted(node),
                 COMMAND,
@@ -125,7 +125,7 @@ final class LoopDisks implements Power {
                     }
                 }
             } catch (IOException e) {
-                // It cannot be read any more: nothing is known of what was there.
+                // The directory is unreadable, so its former content is unknown.
             }
         }
         return sizes;

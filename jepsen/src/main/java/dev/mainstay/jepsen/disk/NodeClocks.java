@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Wall clocks moved by the shim. Any thread; changes of one node's clock come from one at a time.
+/// Wall clocks that the shim shifts. Thread-safe, but only one thread at a time may change a node's
+/// clock.
 ///
-/// Not moved: what the kernel tells, such as the times of files, and waits for a moment of the wall
-/// clock that have begun.
+/// Times that come from the kernel, such as file times, are not shifted. Neither are waits for a
+/// wall clock deadline that have already begun.
 public final class NodeClocks implements Clocks {
 
     private final List<ShimControl> controls;
@@ -22,14 +23,14 @@ public final class NodeClocks implements Clocks {
         this.controls = controls;
     }
 
-    /// For nodes whose disks are left alone.
+    /// Creates clocks for nodes without emulated disks.
     ///
-    /// @param folder for the files through which the clocks are set
+    /// @param folder holds the files that control the clocks
     public static NodeClocks in(Path folder, int nodes) throws IOException {
         return new NodeClocks(ShimControl.createAll(folder, nodes));
     }
 
-    /// A process that is started with this has the node's clock.
+    /// Returns the environment that gives a process this node's clock.
     public Map<String, String> environment(int node) throws IOException {
         return controls.get(node).environment(Shim.library());
     }
@@ -50,7 +51,7 @@ public final class NodeClocks implements Clocks {
         control.set(Slot.CLOCK_RATE_PPM, partsPerMillion);
     }
 
-    /// As of the last time that the process looked at its clock.
+    /// Returns the offset at the process's last reading of its clock.
     @Override
     public Duration offset(int node) {
         return Duration.ofNanos(controls.get(node).get(Slot.CLOCK_SEEN_NS));

@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/// Disks emulated by the shim. Any thread; changes of one node's disk come from one at a time.
+/// Disks that the shim emulates. Thread-safe, but only one thread at a time may change a node's
+/// disk.
 final class NodeDisks implements Disks {
 
     private final List<ShimControl> controls;
@@ -76,7 +77,8 @@ final class NodeDisks implements Disks {
                 lostFiles.get(node).get());
     }
 
-    // By what was put into their environment: nobody else has that file's name there.
+    // Finds the node's processes by the control file's path, which is in their environment and in
+    // no other.
     private static List<NodeProcess> processesWith(Path control) {
         var mark = ShimControl.VARIABLE + "=" + control + "\0";
         return ProcessHandle.allProcesses()

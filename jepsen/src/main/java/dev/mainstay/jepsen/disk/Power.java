@@ -7,13 +7,13 @@ import java.util.OptionalInt;
 /// A way to simulate a node's power loss.
 interface Power {
 
-    /// For the environment of the node's next process.
+    /// Prepares the node's disk, and returns environment variables for its next process.
     Map<String, String> beforeStart(int node) throws IOException;
 
-    /// Loses it.
+    /// Cuts the node's power.
     ///
     /// @param kill ends the node's process
-    /// @return how many files are not what the node had written; empty if it has not come to its
-    ///   disk since the last loss
+    /// @return how many files differ from what the node had written; empty if the node has not used
+    ///   its disk since the last power loss
     OptionalInt lose(int node, Runnable kill) throws IOException;
 }

@@ -29,7 +29,7 @@ final class Shim {
 
     private Shim() {}
 
-    /// Why there can be no such library on this machine.
+    /// Returns the reason why the library cannot be built on this machine, or empty if it can.
     static Optional<String> obstacle() {
         if (!System.getProperty("os.name").equals("Linux")) {
             return Optional.of("disks and clocks are emulated on Linux only");
@@ -44,7 +44,7 @@ final class Shim {
         return built("shim", LIBRARY, List.of("-shared", "-fPIC", "-pthread"), List.of("-ldl"));
     }
 
-    /// The program that takes a file system off its disk.
+    /// Returns the program that shuts a file system down abruptly.
     static Path cut() throws IOException {
         return built("cut", CUT, List.of(), List.of());
     }
@@ -76,7 +76,7 @@ final class Shim {
             if (!ran.succeeded()) {
                 throw new IOException("%s does not compile: %s".formatted(name, ran.err()));
             }
-            // Others may be at the same: whoever is last wins, and all are equal.
+            // Concurrent builds produce equal files, so the last may win.
             Files.move(
                     made,
                     kept,

@@ -19,14 +19,14 @@ import java.util.Map;
 /// The file outlives the node's process, so its settings also apply to the next process.
 final class ShimControl {
 
-    /// Of the environment: it names the file.
+    /// The environment variable that names the file.
     static final String VARIABLE = "MAINSTAY_SHIM_CONTROL";
 
     private static final VarHandle LONG =
             MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
     private static final int SLOTS = 64;
 
-    /// As in `shim.h`.
+    /// The slots of the file, numbered as in `shim.h`.
     enum Slot {
         SYNC_DELAY_US(0),
         IS_FULL(1),
@@ -69,7 +69,7 @@ final class ShimControl {
         }
     }
 
-    /// One for each node.
+    /// Creates a control file for each node.
     static List<ShimControl> createAll(Path folder, int nodes) throws IOException {
         Files.createDirectories(folder);
         var controls = new ArrayList<ShimControl>();
@@ -83,7 +83,7 @@ final class ShimControl {
         return file;
     }
 
-    /// Puts the shim into a process, and has it listen to this file.
+    /// Returns the environment that preloads the shim and points it to this file.
     Map<String, String> environment(Path library) {
         return Map.of("LD_PRELOAD", library.toString(), VARIABLE, file.toString());
     }

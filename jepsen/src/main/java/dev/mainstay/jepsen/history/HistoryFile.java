@@ -19,10 +19,9 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Histories as files of JSON lines, one event a line, in the order of their index.
+/// Reads and writes histories as JSON lines, with one event per line in index order.
 ///
-/// A file may be packed: `history.jsonl` is then `history.jsonl.gz`, and is found under its plain
-/// name all the same.
+/// A file may be compressed to `history.jsonl.gz`, and is then still found under its plain name.
 public final class HistoryFile {
 
     /// Name of a run's file with the events of all workloads.
@@ -83,7 +82,8 @@ public final class HistoryFile {
 
     /// Reads event by event.
     public static void forEach(Path file, Consumer<Event> action) throws IOException {
-        // A fault begins with an `info` too: it is the first line with its number.
+        // A fault's start is also an `info`, recognizable as the first line with the fault's
+        // number.
         Set<Long> faults = new HashSet<>();
         try (var reader =
                 new BufferedReader(new InputStreamReader(open(file), StandardCharsets.UTF_8))) {

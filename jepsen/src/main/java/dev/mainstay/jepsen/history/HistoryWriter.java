@@ -13,10 +13,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A history file that grows while the run goes on: the listener of a [Recorder].
+/// Appends a run's events to its history file, as the listener of a [Recorder].
 ///
-/// Called under the recorder's lock, closed by whoever ends the run. A crash of the suite loses at
-/// most [#FLUSH_EVENTS] events or those of [#FLUSH_NANOS].
+/// It is called under the recorder's lock, and closed by the thread that ends the run. A crash of
+/// the suite loses at most [#FLUSH_EVENTS] events, or those of [#FLUSH_NANOS].
 public final class HistoryWriter implements Consumer<Event>, AutoCloseable {
 
     private static final int FLUSH_EVENTS = 256;

@@ -23,7 +23,7 @@ public final class Recorder {
     private final AtomicLong processes = new AtomicLong();
     private final AtomicLong faults = new AtomicLong();
 
-    /// @param listener sees each event once, in order, under the lock: be quick
+    /// @param listener receives each event once, in order and under the lock, so it must be quick
     public Recorder(Consumer<Event> listener) {
         this(listener, true);
     }

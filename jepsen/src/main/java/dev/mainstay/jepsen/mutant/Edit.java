@@ -1,13 +1,13 @@
 package dev.mainstay.jepsen.mutant;
 
-/// A place in one source file, and what stands there in the mutant.
+/// One replacement that a mutant makes in a source file.
 ///
-/// @param file relative to the checkout
-/// @param before whole lines, as they are in the product
-/// @param after whole lines, in their place
+/// @param file the path relative to the checkout
+/// @param before whole lines of the product's source
+/// @param after the whole lines that replace them
 public record Edit(String file, String before, String after) {
 
-    /// The source with this edit. The text to replace must be there exactly once.
+    /// Returns the edited source. The text to replace must occur exactly once.
     String applyTo(String source) throws CannotPlantException {
         int at = find(source, 0);
         if (at < 0) {
@@ -19,7 +19,7 @@ public record Edit(String file, String before, String after) {
         return source.substring(0, at) + after + source.substring(at + before.length());
     }
 
-    /// Where the text begins with a line, or -1.
+    /// Returns the next offset at which the text occurs at the start of a line, or -1.
     private int find(String source, int from) {
         int at = source.indexOf(before, from);
         while (at > 0 && source.charAt(at - 1) != '\n') {

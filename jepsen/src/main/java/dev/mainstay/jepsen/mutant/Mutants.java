@@ -27,12 +27,12 @@ public final class Mutants {
         this.home = home;
     }
 
-    /// Of the checkout that the property `mainstay.home` names.
+    /// Returns the mutants of the checkout that the property `mainstay.home` names.
     public static Mutants ofCheckout() {
         return new Mutants(Path.of(System.getProperty("mainstay.home", "")).toAbsolutePath());
     }
 
-    /// All of them by name; none where there is no checkout, as in a release.
+    /// Returns all mutants sorted by name; none in a release, which has no checkout.
     public List<Mutant> all() throws IOException, CannotPlantException {
         var folder = home.resolve(FILES);
         var mutants = new ArrayList<Mutant>();
@@ -62,7 +62,7 @@ public final class Mutants {
         compile(mutant, sources, jars, into);
     }
 
-    /// The sources that a mutant touches, by their path in the checkout, as they are in it.
+    /// Returns the edited text of each source that the mutant touches, by its path in the checkout.
     Map<String, String> edited(Mutant mutant) throws IOException, CannotPlantException {
         var sources = new LinkedHashMap<String, String>();
         for (var edit : mutant.edits()) {
@@ -123,7 +123,7 @@ public final class Mutants {
         }
     }
 
-    /// A source that lies in no file.
+    /// An in-memory source file.
     private static final class Source extends SimpleJavaFileObject {
 
         private final String text;

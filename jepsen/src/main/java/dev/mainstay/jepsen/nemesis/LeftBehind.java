@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A follower that is held back until the others have purged what it misses, so that it comes back
-/// by a checkpoint. Needs an arena whose nodes purge often.
+/// The nemesis that keeps a follower down until the other nodes have purged the entries that it
+/// lacks, so that it must catch up from a checkpoint. Needs an arena whose nodes purge often.
 final class LeftBehind {
 
     // The time limit for the purge, which takes a thousand entries, each slow over lossy links.

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /// takes little memory. Filled with the events in their order, then read; for one thread.
 public final class CallTable implements Consumer<Event> {
 
-    /// What became of a call.
+    /// The outcome of a call.
     public enum Ending {
         OK(0),
         FAIL(1),
@@ -26,13 +26,13 @@ public final class CallTable implements Consumer<Event> {
             this.code = (byte) code;
         }
 
-        /// Its place among all of them.
+        /// Returns the outcome's index.
         int code() {
             return code;
         }
     }
 
-    /// Whose calls.
+    /// An operation of a workload.
     public record Function(String workload, String name) {
 
         @Override
@@ -69,7 +69,7 @@ public final class CallTable implements Consumer<Event> {
         }
     }
 
-    /// Calls without an end are unknown.
+    /// Adds the calls that never completed, with an unknown outcome.
     public void finish() {
         for (var began : open.values()) {
             add(began, lastNanos, Ending.INFO);
@@ -117,17 +117,17 @@ public final class CallTable implements Consumer<Event> {
         return size;
     }
 
-    /// From the start of the run to its last event.
+    /// Returns the time from the run's start to its last event.
     public double lengthSeconds() {
         return lastNanos / 1e9;
     }
 
-    /// In the order of their first calls.
+    /// Returns the functions in the order of their first calls.
     public List<Function> functions() {
         return List.copyOf(functions);
     }
 
-    /// Those of functions, in the order of their first calls.
+    /// Returns the workloads in the order of their first calls.
     List<String> workloads() {
         return functions.stream().map(Function::workload).distinct().toList();
     }
@@ -140,7 +140,7 @@ public final class CallTable implements Consumer<Event> {
         return millis[call];
     }
 
-    /// The number of its function, a place in [#functions].
+    /// Returns the index of the call's function in [#functions].
     int function(int call) {
         return function[call];
     }
@@ -157,7 +157,7 @@ public final class CallTable implements Consumer<Event> {
         return count;
     }
 
-    /// The latencies in milliseconds of a function's calls that ended so, in order of size.
+    /// Returns the sorted latencies, in milliseconds, of a function's calls with the given outcome.
     double[] sortedMillis(int ofFunction, Ending which) {
         var found = new double[size];
         int n = 0;
@@ -171,7 +171,7 @@ public final class CallTable implements Consumer<Event> {
         return sorted;
     }
 
-    /// @param sorted in order of size
+    /// @param sorted values in ascending order
     static double quantile(double[] sorted, double share) {
         return sorted.length == 0 ? 0 : sorted[(int) Math.ceil(share * sorted.length - 1e-9) - 1];
     }

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/// Panels under each other with one axis of time, and behind all of them the faults and the changes
-/// of leader; for one thread.
+/// Stacked panels with a shared time axis, drawn over the faults and leader changes. Used by one
+/// thread.
 final class Chart {
 
     static final double WIDTH = 1080;
@@ -22,9 +22,9 @@ final class Chart {
     private static final double GAP = 14;
     private static final double BOTTOM = 34;
 
-    /// What lies behind the panels of every chart of a run.
+    /// The background of every chart of a run.
     ///
-    /// @param seconds how long the run was
+    /// @param seconds the run's length
     record Backdrop(double seconds, List<FaultBand> faults, List<LeaderTerms.Change> changes) {}
 
     private final Drawing drawing;
@@ -36,7 +36,7 @@ final class Chart {
         this.time = time;
     }
 
-    /// With the backdrop, and empty panels.
+    /// Creates a chart with the backdrop and empty panels.
     static Chart of(String title, Backdrop backdrop, List<Double> heights) {
         double end = Math.max(1, backdrop.seconds());
         var time = new Scale.Linear(end, LEFT, WIDTH - RIGHT, 12);
@@ -75,8 +75,8 @@ final class Chart {
     }
 
     private void drawFaults(List<FaultBand> faults, double top) {
-        // The ends of the labels, lane by lane: one that would run into another is left out; its
-        // band still tells what it is when pointed at.
+        // The right end of the last label in each lane. A label that fits in no lane is omitted,
+        // and its band's tooltip still names the fault.
         var ends = new double[LANES];
         Arrays.fill(ends, LEFT - 4);
         var inOrder =
@@ -144,7 +144,7 @@ final class Chart {
         }
     }
 
-    /// Grid lines and labels of one panel's own axis, at its left.
+    /// Draws a panel's grid lines, and their labels at its left.
     void axis(int panel, Scale scale) {
         var frame = panel(panel);
         for (var tick : scale.ticks()) {
@@ -165,7 +165,7 @@ final class Chart {
     /// One entry of a legend.
     record Entry(String name, Colour ink, Glyph glyph) {}
 
-    /// At the top right of a panel, on paper.
+    /// Draws a legend at the right edge.
     void legend(double baseline, List<Entry> entries) {
         var type = Lettering.SMALL;
         double x = WIDTH - RIGHT;

@@ -8,7 +8,7 @@ import java.util.List;
 /// files of it.
 final class Drawing {
 
-    /// Where a text's `x` is in it.
+    /// The part of a text that its `x` refers to.
     enum Anchor {
         START,
         MIDDLE,
@@ -19,7 +19,7 @@ final class Drawing {
 
     sealed interface Shape {}
 
-    /// @param tip shown when pointed at; empty for none
+    /// @param tip the tooltip; empty for none
     record Area(Frame frame, Colour fill, Colour edge, boolean isDashed, String tip)
             implements Shape {}
 
@@ -30,9 +30,9 @@ final class Drawing {
         }
     }
 
-    /// Marks that look alike.
+    /// Marks in one style.
     ///
-    /// @param tip of all of them; empty for none
+    /// @param tip their shared tooltip; empty for none
     record Marks(Glyph glyph, List<Spot> spots, Colour ink, String tip) implements Shape {
 
         Marks {
@@ -57,12 +57,13 @@ final class Drawing {
             return new Lettering(size, true, anchor);
         }
 
-        /// Generous: fonts differ from reader to reader.
+        /// Estimates a text's width generously, because readers' fonts differ.
         double width(String text) {
             return text.codePointCount(0, text.length()) * size * (isBold ? 0.64 : 0.59);
         }
 
-        /// What fits in a width, with an ellipsis if something is left out; empty if nothing does.
+        /// Shortens a text with an ellipsis to fit a width. Returns the empty string if nothing
+        /// fits.
         String fit(String text, double width) {
             if (width(text) <= width) {
                 return text;
@@ -92,7 +93,7 @@ final class Drawing {
     private double height;
     private final List<Shape> shapes = new ArrayList<>();
 
-    /// @param title for those who cannot see it
+    /// @param title the text for screen readers
     Drawing(String title, double width, double height) {
         this.title = title;
         this.width = width;

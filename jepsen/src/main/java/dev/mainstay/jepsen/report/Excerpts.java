@@ -21,7 +21,7 @@ public final class Excerpts implements Consumer<Event> {
 
     private final Set<Long> wanted = new HashSet<>();
     private final Map<Who, Event> open = new HashMap<>();
-    // By the index of the invocation.
+    // The calls found so far, by invocation index.
     private final Map<Long, Op> found = new TreeMap<>();
 
     public Excerpts(Collection<Anomaly> anomalies) {
@@ -53,7 +53,7 @@ public final class Excerpts implements Consumer<Event> {
         }
     }
 
-    /// The calls of one anomaly, in the order of their invocations.
+    /// Returns one anomaly's calls in invocation order.
     List<Op> of(Anomaly anomaly) {
         var events = Set.copyOf(anomaly.events());
         return found.values().stream()

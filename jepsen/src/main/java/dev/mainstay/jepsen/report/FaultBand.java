@@ -2,10 +2,10 @@ package dev.mainstay.jepsen.report;
 
 /// One fault of a run.
 ///
-/// @param endNanos when it was healed
-/// @param kind such as `partition/ring`
-/// @param what was done to whom
-/// @param evidence that it happened
+/// @param endNanos the time at which the fault was healed
+/// @param kind the nemesis, such as `partition/ring`
+/// @param what the fault's description
+/// @param evidence the proof that the fault took effect
 public record FaultBand(
         long startNanos,
         long endNanos,

@@ -20,12 +20,12 @@ enum Glyph {
         this.path = path;
     }
 
-    /// The n-th of a legend; they repeat.
+    /// Returns the glyph for a legend's n-th entry. Glyphs repeat.
     static Glyph number(int n) {
         return values()[n % values().length];
     }
 
-    /// Drawn from its middle, as relative commands of an SVG path.
+    /// Returns relative SVG path commands that start at the glyph's centre.
     String path() {
         return path;
     }

@@ -13,16 +13,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Each call as a mark: when it began, how long it took, what became of it. A panel per workload.
+/// Draws each call as a mark for its start time, latency and outcome, with a panel per workload.
 ///
-/// Where marks would cover each other one is drawn for all of them, so that a picture of an hour is
-/// no larger than that of a minute, and what stands alone is always there.
+/// Overlapping marks are drawn once, so an hour's chart is no larger than a minute's, and outliers
+/// stay visible.
 final class LatencyChart {
 
     private static final double PANEL = 118;
     private static final double CELL = 2.5;
     private static final int MARKS_MAX = 20_000;
-    // Marks that tell what they are when pointed at; each needs an element of its own.
+    // Limits the marks with tooltips, because each needs its own element.
     private static final int TIPS_MAX = 250;
 
     private record Cell(int panel, int look, int x, int y) {}
@@ -104,7 +104,7 @@ final class LatencyChart {
         }
     }
 
-    /// Its place among the functions of its workload decides.
+    /// Picks a glyph by the function's position within its workload.
     private Glyph glyph(int function) {
         var workload = functions.get(function).workload();
         long before =
@@ -117,7 +117,7 @@ final class LatencyChart {
     private List<Integer> thinned() {
         var kept = uncovered();
         long ok = kept.stream().filter(call -> calls.ending(call) == Ending.OK).count();
-        // What went wrong stays.
+        // Failed and unknown calls are never thinned out.
         long room = Math.max(MARKS_MAX / 4, MARKS_MAX - (kept.size() - ok));
         long everyNth = Math.max(1, Math.ceilDiv(ok, room));
         return kept.stream()
@@ -166,7 +166,7 @@ final class LatencyChart {
         }
     }
 
-    /// Unknown and failed calls, and the slowest.
+    /// Returns the calls that get tooltips: unknown, then failed, then the slowest.
     private List<Integer> remarkable(List<Integer> kept) {
         return kept.stream()
                 .sorted((a, b) -> {

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Locale;
 
-/// A strip per node: when it led, in which term, when it was silent; and below, how far each was
-/// behind.
+/// Draws a strip per node that shows when it led, in which term, and when it did not respond. A
+/// panel below shows each node's lag.
 final class LeaderChart {
 
     private static final double STRIP = 20;
@@ -113,7 +113,7 @@ final class LeaderChart {
             var spots = new ArrayList<Spot>();
             for (var lag : reigns.lag(node)) {
                 var spot = new Spot(chart.x(lag.seconds()), scale.at((double) lag.entries()));
-                // What lies within a pixel of the last one cannot be seen.
+                // Skips points too close to the previous point to be seen.
                 if (spots.isEmpty()
                         || spot.x() - spots.getLast().x() > 0.8
                         || Math.abs(spot.y() - spots.getLast().y()) > 4) {

@@ -11,7 +11,7 @@ public final class LeaderTerms {
     /// A node was seen to lead a new term.
     public record Change(double seconds, int node, long term) {}
 
-    /// A node stood like this for a while.
+    /// A period in which a node's state and term did not change.
     record Stretch(double from, double to, State state, long term) {}
 
     private final List<NodeSample> sightings;
@@ -35,12 +35,12 @@ public final class LeaderTerms {
         return List.copyOf(changes);
     }
 
-    /// Each leader, the first one too.
+    /// Returns all leaders, including the first.
     List<Change> all() {
         return changes;
     }
 
-    /// Without the first leader, who replaced nobody.
+    /// Returns the leader changes, which exclude the first leader.
     public List<Change> changes() {
         return changes.isEmpty() ? changes : changes.subList(1, changes.size());
     }
@@ -49,7 +49,7 @@ public final class LeaderTerms {
         return sightings.stream().map(NodeSample::node).distinct().sorted().toList();
     }
 
-    /// What one node was, without gaps, until the end.
+    /// Returns one node's consecutive periods up to the end of the run.
     List<Stretch> of(int node, double endSeconds) {
         var stretches = new ArrayList<Stretch>();
         NodeSample first = null;
@@ -74,7 +74,7 @@ public final class LeaderTerms {
         return new Stretch(first.nanos() / 1e9, to, first.state(), first.term());
     }
 
-    /// One moment of a node: how many log entries it was behind the one that had applied most.
+    /// How many log entries a node was behind the most advanced node at one moment.
     record Lag(double seconds, long entries) {}
 
     List<Lag> lag(int node) {

@@ -5,7 +5,7 @@ final class Markup {
 
     private Markup() {}
 
-    /// With what has a meaning in markup escaped, and what may not occur in it replaced.
+    /// Escapes markup characters, and replaces characters that markup forbids.
     static String escape(String text) {
         var out = new StringBuilder(text.length() + 16);
         text.codePoints().forEach(c -> append(out, c));

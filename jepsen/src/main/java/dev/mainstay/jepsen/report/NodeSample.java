@@ -9,7 +9,7 @@ public record NodeSample(long nanos, int node, State state, long term, long appl
     public enum State {
         LEADS,
         FOLLOWS,
-        /// It did not answer.
+        /// The node did not respond.
         SILENT
     }
 }

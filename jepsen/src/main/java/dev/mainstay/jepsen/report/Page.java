@@ -122,7 +122,7 @@ final class Page {
         }
     }
 
-    /// @param head a column for each; the kind of its cell goes for the head
+    /// @param head one header cell per column, styled by its own kind
     void table(List<Cell> head, List<List<Cell>> rows) {
         out.append("<table>\n<tr>");
         for (var cell : head) {

@@ -30,7 +30,7 @@ final class Png {
         this.graphics = graphics;
     }
 
-    /// Throws [IOException] also where Java cannot paint, such as without any font.
+    /// Writes the PNG. Also throws [IOException] if Java cannot paint, for example without fonts.
     static void write(Drawing drawing, Path file) throws IOException {
         System.setProperty("java.awt.headless", "true");
         try {
@@ -39,7 +39,7 @@ final class Png {
                 throw new IOException("this Java writes no PNG");
             }
         } catch (InternalError | LinkageError | RuntimeException e) {
-            // Which of them it is, where there are no fonts, changes with the release of Java.
+            // The exception for missing fonts differs between Java releases.
             throw new IOException("this Java cannot paint: " + e.getMessage(), e);
         }
     }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// How long acknowledged calls took, second by second, as four lines.
+/// Draws the latency of acknowledged calls over time, as lines for p50, p95, p99 and the maximum.
 final class QuantileChart {
 
     private static final double PANEL = 250;

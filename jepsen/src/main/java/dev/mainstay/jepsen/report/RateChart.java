@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// Calls per second: a panel per function, a line per outcome.
+/// Draws the calls per second, with a panel per function and a line per outcome.
 final class RateChart {
 
     private static final double PANEL = 46;
@@ -74,7 +74,7 @@ final class RateChart {
         return counts;
     }
 
-    /// Nothing at all is no line.
+    /// Returns the line's points, or none if all counts are zero.
     private static List<Spot> spots(int[] counts, Buckets buckets, Chart chart, Scale scale) {
         var spots = new ArrayList<Spot>();
         var isEmpty = true;

@@ -47,8 +47,8 @@ public final class Report {
         return new Chart.Backdrop(calls.lengthSeconds(), run.faults(), reigns.changes());
     }
 
-    /// Writes `report.html` and the pictures. Tells what could not be painted, empty if all was:
-    /// the page is there all the same.
+    /// Writes `report.html` and the PNG files. Returns an error message if the PNG files could not
+    /// be painted; the page is written regardless.
     public Optional<String> write(Path folder) throws IOException {
         Files.writeString(folder.resolve("report.html"), html());
         try {

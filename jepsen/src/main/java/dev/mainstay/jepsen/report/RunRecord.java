@@ -5,13 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What is to be shown of a run beside its calls.
+/// The report's data other than the calls.
 ///
-/// @param name of the run
-/// @param facts such as the seed and the versions, in the order in which they are shown
-/// @param replay the command that runs it again
-/// @param sightings in order of time
-/// @param capabilities what could be done to the cluster: an empty text, or why not
+/// @param name the run's name
+/// @param facts the seed, the versions and similar facts, in display order
+/// @param replay the command that repeats the run
+/// @param sightings the node samples in time order
+/// @param capabilities for each kind of fault, the reason why it was impossible, or the empty
+///   string
 public record RunRecord(
         String name,
         Map<String, String> facts,
@@ -29,7 +30,7 @@ public record RunRecord(
         capabilities = Collections.unmodifiableMap(new LinkedHashMap<>(capabilities));
     }
 
-    /// How often another node, or the same in a new term, was seen to lead.
+    /// Returns how often a leader was seen in a new term, not counting the first.
     public int leaderChanges() {
         return new LeaderTerms(sightings).changes().size();
     }

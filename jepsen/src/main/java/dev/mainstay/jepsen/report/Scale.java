@@ -14,10 +14,10 @@ sealed interface Scale {
 
     record Tick(double at, String label) {}
 
-    /// Evenly from 0.
+    /// A linear scale from 0.
     ///
-    /// @param max at `to`; 0 is at `from`
-    /// @param steps about so many ticks
+    /// @param max the value drawn at `to`; 0 is drawn at `from`
+    /// @param steps the approximate number of ticks
     record Linear(double max, double from, double to, int steps) implements Scale {
 
         @Override
@@ -36,13 +36,13 @@ sealed interface Scale {
             return ticks;
         }
 
-        /// A round maximum, not below the greatest value.
+        /// Returns a round maximum of at least `greatest`.
         static double roundUp(double greatest, int steps) {
             double step = step(greatest / Math.max(1, steps));
             return Math.max(1, Math.ceil(greatest / step)) * step;
         }
 
-        // 1, 2 or 5 times a power of ten.
+        // Rounds up to 1, 2 or 5 times a power of ten.
         private static double step(double least) {
             if (!(least > 0)) {
                 return 1;

@@ -2,10 +2,10 @@ package dev.mainstay.jepsen.report;
 
 import dev.mainstay.jepsen.checker.CheckerVerdict;
 
-/// A verdict, and on what.
+/// A verdict and its scope.
 ///
-/// @param scope a workload, or `run` for what is asked of the run as a whole
-/// @param millis what the checker took
+/// @param scope a workload's name, or `run` for checks of the whole run
+/// @param millis the checker's running time
 public record ScopedVerdict(String scope, CheckerVerdict verdict, long millis) {
 
     public static final String RUN = "run";

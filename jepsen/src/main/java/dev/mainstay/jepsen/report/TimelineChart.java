@@ -12,8 +12,8 @@ import java.util.Locale;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// A few calls as boxes, a row per process: from a call's beginning to its end. Time runs to the
-/// right, but only its order counts: a column for each event, however far apart they were.
+/// Draws a few calls as boxes from start to end, with a row per process. Time runs to the right,
+/// but only the order of events is shown: each event gets one column.
 final class TimelineChart {
 
     static final int CALLS_MAX = 60;
@@ -54,14 +54,14 @@ final class TimelineChart {
         drawing = new Drawing(title, width, TOP + ROW * rows.size() + 18);
     }
 
-    /// Of at most [#CALLS_MAX] calls, in the order of their invocations; without those after.
+    /// Draws the first [#CALLS_MAX] calls in invocation order.
     static Drawing of(String title, List<Op> ops) {
         var picture = new TimelineChart(title, ops.subList(0, Math.min(ops.size(), CALLS_MAX)));
         picture.draw(ops.size());
         return picture.drawing;
     }
 
-    /// So that the text of most boxes fits.
+    /// Returns a column width at which most boxes fit their text.
     private double columnWidth() {
         double needed = COLUMN_MIN;
         for (var op : ops) {

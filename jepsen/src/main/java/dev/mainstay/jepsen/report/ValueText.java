@@ -12,7 +12,7 @@ final class ValueText {
 
     private ValueText() {}
 
-    /// Cut short if it is long: a value may be a list of thousands.
+    /// Formats a value, truncated because it may be a list of thousands.
     static String of(@Nullable Object value) {
         return cut(whole(value), LENGTH_MAX);
     }

@@ -53,7 +53,7 @@ final class Signals {
                 | InstantiationException
                 | IllegalAccessException
                 | InvocationTargetException e) {
-            // Without a handler, the shutdown hooks clean up and the run is not checked.
+            // Without a handler, only the shutdown hooks clean up, and the run is not checked.
             assert e != null;
         }
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/// The workers of all workloads, each on a virtual thread of its own, at its own pace.
+/// Runs the workers of all workloads, each on its own virtual thread and at its own rate.
 final class Workers {
 
     private final CountDownLatch stop = new CountDownLatch(1);

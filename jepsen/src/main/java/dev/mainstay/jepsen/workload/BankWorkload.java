@@ -12,12 +12,16 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
-/// Transfers between accounts over SQL, at READ COMMITTED, while every node is asked for all
-/// balances.
+/// Transfers money between accounts over SQL at READ COMMITTED, while reading all balances on every
+/// node.
 ///
-/// `transfer` of `[id, from, to, amount, version of from, version of to]`, of which the answer
-/// tells the last two; `read` of `[[balance, …], [version, …]]`, `local` and `strict` from each
-/// node and `strict` from the leader; at the end, from each node, `ledger` of all transfers.
+/// Calls:
+///
+/// - `transfer` of `[id, from, to, amount, version of from, version of to]`, whose response fills
+///   in the versions;
+/// - `read` of `[[balance, …], [version, …]]`, in `local` and `strict` mode on each node and in
+///   `strict` mode on the leader;
+/// - `ledger` of all transfers, on each node at the end.
 final class BankWorkload implements Workload {
 
     private static final int ACCOUNTS = 8;

@@ -31,11 +31,11 @@ import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
-/// Counters, added to under transaction ids that are sent again and again.
+/// Increments counters with transactions that are resent under the same transaction id.
 ///
-/// A counter is the version of a key: every put adds one, however often the same value is put. The
-/// transaction also puts a key of its own for the addition, whose version tells how often this very
-/// addition was carried out. Calls and values: [CounterChecker].
+/// A counter is the version of a key, so every put adds one, even a put of the same value. The
+/// transaction also puts a key for the addition itself, whose version shows how often that addition
+/// was applied. [CounterChecker] describes the calls and values.
 final class CounterWorkload implements Workload {
 
     private static final int ADDITIONS_PER_COUNTER = 200;

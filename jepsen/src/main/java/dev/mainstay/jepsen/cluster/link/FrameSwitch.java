@@ -11,11 +11,12 @@ import java.util.concurrent.DelayQueue;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.TimeUnit;
 
-/// A switch of Ethernet frames between taps, whose links can be cut, slow and lossy: what netem is
-/// for, on kernels without it. One platform thread reads each tap, one more delivers what is late.
+/// An Ethernet switch between taps, whose links can be cut, delayed and made lossy. It does netem's
+/// job on kernels without netem. One platform thread reads each tap, and one more delivers delayed
+/// frames.
 ///
-/// Port k is node k's. Where a frame goes is read from the last byte of its destination, which
-/// [#hardwareAddress] puts there; a broadcast goes to all.
+/// Port k belongs to node k. A frame is routed by the last byte of its destination address, which
+/// [#hardwareAddress] sets; a broadcast goes to all ports.
 final class FrameSwitch implements AutoCloseable {
 
     private static final int GROUP_BIT = 1;

@@ -146,7 +146,7 @@ final class RelayedConnection {
                 end.setOption(StandardSocketOptions.SO_LINGER, 0);
             }
         } catch (IOException e) {
-            // It was closed by its other side: nothing to reset.
+            // The peer has closed the socket, so there is nothing to reset.
         }
         try {
             end.close();

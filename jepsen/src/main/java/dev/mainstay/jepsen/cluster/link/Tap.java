@@ -13,10 +13,10 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
-/// A network interface whose cable ends in this process: frames that the kernel sends are read
-/// here, and what is written here arrives there. It goes away with this process.
+/// A TAP network interface: this process reads the frames that the kernel sends on it, and the
+/// kernel receives the frames written here. The interface disappears with this process.
 ///
-/// One thread reads, any number of threads write.
+/// One thread reads, and any number of threads write.
 final class Tap implements AutoCloseable {
 
     static final int FRAME_BYTES_MAX = 64 << 10;
