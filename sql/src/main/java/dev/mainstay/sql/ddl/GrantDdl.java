@@ -53,10 +53,27 @@ final class GrantDdl {
             if (statement.privileges().isEmpty()) {
                 whole.append(Privileges.all(target.kind()));
             }
-            if (!whole.isEmpty()) {
-                change(statement, target, whole.toString());
+            var letters = whole.toString();
+            if (target.kind() == AclKind.SEQUENCE && statement.isGrant()) {
+                letters = onlySequencePrivileges(target, letters);
+            }
+            if (!letters.isEmpty()) {
+                change(statement, target, letters);
             }
         }
+    }
+
+    /// Drops, with a warning, the privileges of tables that GRANT ON TABLE names for a sequence.
+    private String onlySequencePrivileges(Target target, String letters) {
+        var kept = letters.replaceAll("[^" + Privileges.all(AclKind.SEQUENCE) + "]", "");
+        var sequence = ddl.view().relation(target.object());
+        if (sequence != null && !kept.equals(letters)) {
+            ddl.warn(
+                    SqlState.INVALID_GRANT_OPERATION,
+                    "sequence \"%s\" only supports USAGE, SELECT, and UPDATE privileges"
+                            .formatted(sequence.name()));
+        }
+        return kept;
     }
 
     private List<Target> targets(GrantStmt statement) {

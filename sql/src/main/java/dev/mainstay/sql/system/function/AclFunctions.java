@@ -118,6 +118,11 @@ final class AclFunctions {
             var privilege = AclPrivilege.named(name.strip().toUpperCase(Locale.ROOT));
             if (privilege != null) {
                 letters.append(privilege.letter());
+            } else if (!name.strip().equalsIgnoreCase("RULE")) {
+                // PostgreSQL 15 still accepts the obsolete RULE, and ignores it.
+                throw new SqlException(
+                        SqlState.INVALID_PARAMETER_VALUE,
+                        "unrecognized privilege type: \"" + name.strip() + "\"");
             }
         }
         var sorted = Privileges.sorted(letters.toString());
