@@ -81,7 +81,8 @@ public final class Identity {
                         directory
                                 + " belongs to no member: neither 'identity' nor 'bootstrap' is"
                                 + " there. Is the volume mounted? A new member starts with --join,"
-                                + " the first of a new cluster with --init.");
+                                + " the first of a new cluster with --init. Both need an empty"
+                                + " directory.");
             }
             var known = load(directory, file, founders(directory), false);
             if (!known.hasLog()) {

@@ -346,6 +346,11 @@ final class GrantDdl {
             }
         }
         roles.forEach(ddl.permissions()::checkMember);
+        if (!schemas.isEmpty() && statement.action().objtype() == ObjectType.SCHEMA) {
+            throw new SqlException(
+                    SqlState.INVALID_GRANT_OPERATION,
+                    "cannot use IN SCHEMA clause when using GRANT/REVOKE ON SCHEMAS");
+        }
         if (roles.isEmpty()) {
             roles.add(ddl.owner());
         }

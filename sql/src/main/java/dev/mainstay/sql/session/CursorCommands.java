@@ -31,7 +31,10 @@ final class CursorCommands {
             CompiledStatement compiled,
             @Nullable Object[] arguments,
             StatementDispatcher dispatcher) {
-        if (!statement.isHold() && !context.block.isOpen() && !context.isInside()) {
+        if (!statement.isHold()
+                && !context.block.isOpen()
+                && !context.isInMultiStatementQuery
+                && !context.isInside()) {
             throw TransactionCommands.notInBlock("DECLARE CURSOR");
         }
         if (statement.isHold()) {

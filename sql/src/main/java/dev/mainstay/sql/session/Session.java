@@ -126,7 +126,8 @@ public final class Session implements AutoCloseable {
         if (sources.isEmpty()) {
             client.completeEmpty();
         }
-        context.isInImplicitBlock = sources.size() > 1;
+        context.isInMultiStatementQuery = sources.size() > 1;
+        context.isInImplicitBlock = context.isInMultiStatementQuery;
         for (int i = 0; i < sources.size(); i++) {
             portals.runSimple(sources.get(i), i == sources.size() - 1);
         }
@@ -254,6 +255,7 @@ public final class Session implements AutoCloseable {
     /// Marks the session as waiting for its client.
     public void idle() {
         context.isInImplicitBlock = false;
+        context.isInMultiStatementQuery = false;
         activity.idle();
         NodeHeap.OF_PROCESS.done();
     }

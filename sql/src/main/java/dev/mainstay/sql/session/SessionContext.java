@@ -57,6 +57,10 @@ final class SessionContext {
     /// Whether the current statement shares an implicit transaction with other statements.
     boolean isInImplicitBlock;
 
+    /// Whether the current statement is one of several in a simple query. PostgreSQL treats such a
+    /// query as a transaction block.
+    boolean isInMultiStatementQuery;
+
     /// See [SessionState#queryText]. An idle session drops the text, which may be large.
     @Nullable String queryText;
 

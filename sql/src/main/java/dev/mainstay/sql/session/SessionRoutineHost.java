@@ -180,7 +180,9 @@ final class SessionRoutineHost implements RoutineHost {
                             + (isCommit ? "commit" : "roll back")
                             + " while a subtransaction is active");
         }
-        if (context.isInFunction() || context.block.state() != TransactionBlock.State.IMPLICIT) {
+        if (context.isInFunction()
+                || context.isInMultiStatementQuery
+                || context.block.state() != TransactionBlock.State.IMPLICIT) {
             throw new SqlException(
                     SqlState.INVALID_TRANSACTION_TERMINATION, "invalid transaction termination");
         }
