@@ -91,7 +91,7 @@ class RudeSqlClientTest {
     @CsvSource(
             delimiter = '!',
             value = {
-                "select length(' ! x ! '')",
+                "select length(' ! x ! ''')'",
                 "select 1 as \" ! x ! \"",
                 "select ! 9 ! ''",
                 "select 0. ! 9 ! ''",
