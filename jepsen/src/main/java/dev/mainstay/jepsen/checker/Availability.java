@@ -43,9 +43,11 @@ public final class Availability implements Checker {
         this.longEnough = longEnough;
     }
 
-    /// Returns the thresholds for workloads in which some clients only read from one node.
+    /// Returns the thresholds for workloads in which some clients only read from one node. The
+    /// minimum of reads finds a node that serves none. It is far below what a node serves in the
+    /// minute after a restart on a busy machine, because this checker does not judge speed.
     public static Availability ofReaders() {
-        return new Availability(30, 100, Duration.ofSeconds(60), PAUSE);
+        return new Availability(30, 10, Duration.ofSeconds(60), PAUSE);
     }
 
     /// Returns the thresholds for all other workloads.
