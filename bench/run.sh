@@ -1,18 +1,23 @@
 # Sourced by the tools of this directory: runs a class of the bench module.
 # Builds the module first if that has not been done, or its sources have changed.
 home=$(cd "$(dirname "$0")/.." && pwd)
-run() {
-    local class=$1
-    shift
+built=$home/bench/target/class.path
+
+build() {
     JAVA_HOME=$("$home/bin/java-home") || exit 1
     export JAVA_HOME
-    local built=$home/bench/target/class.path
     if [ ! -f "$built" ] || [ -n "$(find "$home"/pom.xml "$home"/{client,jepsen,bench}/{pom.xml,src/main} \
         -newer "$built" -print -quit)" ]; then
         echo "bench: building" >&2
         (cd "$home" && mvn -q -B -pl bench -am -DskipTests -Dspotless.check.skip package) || exit 1
         touch "$built"
     fi
+}
+
+run() {
+    local class=$1
+    shift
+    build
     exec "$JAVA_HOME/bin/java" -ea:dev.mainstay... -Xmx1g -Xmn256m -XX:+UseSerialGC \
         -XX:+UseTransparentHugePages -Dio.netty.leakDetection.level=disabled \
         -Dio.netty.recycler.maxCapacityPerThread=0 --enable-native-access=ALL-UNNAMED \
