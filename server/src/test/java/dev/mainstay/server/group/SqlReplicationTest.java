@@ -533,7 +533,8 @@ class SqlReplicationTest {
             var id = new TxnId(0, store.newId());
             List<Write> writes = List.of(new Write.Put(Key.wrap(row(number)), new byte[] {1}));
             var effects =
-                    new ReplicatedStore.Effects(id, 0, 0, writes, List.of(), List.of(), null, 200);
+                    new ReplicatedStore.Effects(
+                            id, 0, 0, writes, List.of(), List.of(), null, 200, null);
             members.isolate(old);
 
             var failure =
@@ -550,7 +551,8 @@ class SqlReplicationTest {
                             List.of(),
                             List.of(),
                             null,
-                            0);
+                            0,
+                            null);
             assertFails(SqlState.CANNOT_CONNECT_NOW, () -> store.commit(later));
             store.open().close();
             if (failure.state() != SqlState.CANNOT_CONNECT_NOW) {

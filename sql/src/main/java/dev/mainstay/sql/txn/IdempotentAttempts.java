@@ -104,7 +104,8 @@ final class IdempotentAttempts {
                             expects,
                             effects.ranges(),
                             null,
-                            effects.timeoutMillis()));
+                            effects.timeoutMillis(),
+                            effects.spilled()));
         } catch (SqlException e) {
             // The usual detail names an id for `pg_xact_status`, which does not know the ids of
             // attempts.

@@ -149,6 +149,8 @@ public interface ReplicatedStore {
     /// @param purged a range of unreachable rows to delete with the commit; such effects have
     ///   neither `ranges` nor a `lockTerm`
     /// @param timeoutMillis how long to wait for a majority; 0 for the node's default
+    /// @param spilled the bulk of a large transaction, whose keys `writes` and `expects` do not
+    ///   name
     record Effects(
             TxnId id,
             long readAt,
@@ -157,7 +159,8 @@ public interface ReplicatedStore {
             List<Expect> expects,
             List<KeyRange> ranges,
             @Nullable KeyRange purged,
-            long timeoutMillis) {
+            long timeoutMillis,
+            @Nullable SpilledEffects spilled) {
 
         Effects(
                 TxnId id,
@@ -166,12 +169,12 @@ public interface ReplicatedStore {
                 List<Write> writes,
                 List<Expect> expects,
                 List<KeyRange> ranges) {
-            this(id, readAt, lockTerm, writes, expects, ranges, null, 0);
+            this(id, readAt, lockTerm, writes, expects, ranges, null, 0, null);
         }
 
         /// Returns effects that delete a range, under an id from [#newId].
         static Effects purging(KeyRange range, long id, List<Write> writes, List<Expect> expects) {
-            return new Effects(new TxnId(0, id), 0, 0, writes, expects, List.of(), range, 0);
+            return new Effects(new TxnId(0, id), 0, 0, writes, expects, List.of(), range, 0, null);
         }
 
         /// Takes an id from [#newId].
@@ -191,11 +194,12 @@ public interface ReplicatedStore {
         }
 
         Effects under(TxnId other, long term) {
-            return new Effects(other, readAt, term, writes, expects, ranges);
+            return new Effects(other, readAt, term, writes, expects, ranges, null, 0, spilled);
         }
 
         Effects within(long millis) {
-            return new Effects(id, readAt, lockTerm, writes, expects, ranges, purged, millis);
+            return new Effects(
+                    id, readAt, lockTerm, writes, expects, ranges, purged, millis, spilled);
         }
     }
 
