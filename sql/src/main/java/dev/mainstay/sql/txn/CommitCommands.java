@@ -11,6 +11,7 @@ import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.TxnId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /// Turns a transaction's effects into log commands. Usually that is one `Commit`. Large effects are
@@ -50,15 +51,15 @@ public final class CommitCommands {
             return List.of(
                     new Purge(effects.id(), since, effects.writes(), effects.expects(), purged));
         }
-        for (var write : effects.writes()) {
-            int value = write instanceof Write.Put put ? put.value().length : 0;
-            makeRoom(write.key().length() + value);
-            writes.add(write);
+        var spilled = effects.spilled();
+        if (spilled != null) {
+            for (var one : spilled) {
+                Optional.ofNullable(one.write()).ifPresent(this::add);
+                Optional.ofNullable(one.expect()).ifPresent(this::add);
+            }
         }
-        for (var expect : effects.expects()) {
-            makeRoom(expect.key().length());
-            expects.add(expect);
-        }
+        effects.writes().forEach(this::add);
+        effects.expects().forEach(this::add);
         commands.add(
                 new Commit(
                         effects.id(),
@@ -70,6 +71,17 @@ public final class CommitCommands {
                         expects,
                         effects.ranges()));
         return commands;
+    }
+
+    private void add(Write write) {
+        int value = write instanceof Write.Put put ? put.value().length : 0;
+        makeRoom(write.key().length() + value);
+        writes.add(write);
+    }
+
+    private void add(Expect expect) {
+        makeRoom(expect.key().length());
+        expects.add(expect);
     }
 
     private void makeRoom(long more) {

@@ -20,6 +20,8 @@ public enum Feature {
 
     /// An enum label between two whose sort orders have no `float` between them.
     ENUM_FRACTIONS(3, "another enum label in this place"),
+    /// A transaction of any size, whose writes are replicated ahead of its commit as intents.
+    LARGE_TRANSACTIONS(3, "a transaction of this size"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with
