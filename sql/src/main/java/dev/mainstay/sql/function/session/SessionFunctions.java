@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// Functions for the session's identity and settings, and for signalling other sessions.
 public final class SessionFunctions {
 
-    private static final double MILLIS = 1_000;
-    private static final long PAUSE_MAX = 100;
-
     private SessionFunctions() {}
 
     public static void register(Builtins builtins) {
@@ -53,7 +50,6 @@ public final class SessionFunctions {
                 .two("ha_cancel", (call, member, id) -> send(call, Signal.CANCEL, member, id))
                 .two("ha_terminate", (call, member, id) -> send(call, Signal.TERMINATE, member, id))
                 .two("pg_terminate_backend", SessionFunctions::terminate)
-                .one("pg_sleep", (call, seconds) -> sleep(call, (Double) of(seconds)))
                 .one("show_config_by_name", (call, name) -> setting(call, of(name).toString()))
                 .two("show_config_by_name_missing_ok", SessionFunctions::setting)
                 .many("set_config_by_name", SessionFunctions::set);
@@ -152,22 +148,6 @@ public final class SessionFunctions {
                                 SqlState.WARNING,
                                 "PID " + process + " is not a PostgreSQL backend process"));
         return false;
-    }
-
-    /// Sleeps in short pieces, so that it can be cancelled.
-    private static Object sleep(CallSite call, double seconds) {
-        long end = System.nanoTime() + (long) (seconds * MILLIS * 1_000_000);
-        for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
-            call.env().checkCancelled();
-            try {
-                Thread.sleep(Math.min(left / 1_000_000 + 1, PAUSE_MAX));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new SqlException(
-                        SqlState.QUERY_CANCELED, "canceling statement due to user request");
-            }
-        }
-        return "";
     }
 
     private static Object setting(CallSite call, String name) {

@@ -42,7 +42,8 @@ final class TimeConstructors {
                 .many("make_interval", (_, a) -> interval(a));
     }
 
-    private static long clock() {
+    /// Returns the current time as a timestamptz.
+    static long clock() {
         var now = Instant.now();
         return now.getEpochSecond() * Timestamps.SECOND
                 + now.getNano() / 1000

@@ -20,5 +20,6 @@ public final class TimeFunctions {
         OverlapsFunctions.register(builtins);
         TimeInRange.register(builtins);
         IntervalAggregates.register(builtins);
+        SleepFunctions.register(builtins);
     }
 }
