@@ -22,7 +22,7 @@ public interface PeerCalls {
     void readAhead(List<Member> members, Command command, Duration atMost, Runnable done);
 
     /// Sets the current leader. Commands that were forwarded to another member fail with an unknown
-    /// outcome.
+    /// outcome. With null, for no known leader, forwarded commands go on waiting.
     void setLeader(@Nullable Member leader);
 
     /// Reads or renews a lease on the leader. `done` is called once, on any thread.

@@ -109,7 +109,8 @@ final class StatementCompiler {
         try {
             prepared = context.engine().prepare(inner, types, variables, context.work());
         } catch (SqlException e) {
-            // A missing object may just have been created on another node.
+            // An unproven snapshot may lack an object that another node has just created, so the
+            // statement is then planned again below, with a proven snapshot.
             if (guess == ReadProof.FIRST) {
                 throw e;
             }

@@ -104,8 +104,8 @@ public final class Transaction {
 
     /// Begins a statement, and takes a snapshot if the isolation level calls for one.
     ///
-    /// @param isProven whether the snapshot must be as fresh as [#setRecency] demands. A statement
-    ///   that only writes does not need that, since its commit is validated
+    /// @param isProven whether the snapshot must be as fresh as [#setRecency] demands. [ReadProof]
+    ///   says which of a client's statements can do without the proof
     public void beginStatement(boolean isProven) {
         isCancelled = false;
         command++;

@@ -40,7 +40,7 @@ final class FunctionTable {
         this.env = env;
     }
 
-    /// The lines for which the answer is another, with that answer.
+    /// Returns the lines whose call gives a different answer here, each with our answer.
     List<String> differences(List<String> lines) {
         var found = new ArrayList<String>();
         for (var line : lines) {

@@ -295,7 +295,8 @@ public final class GatewayStore implements ReplicatedStore {
         recovery.askOthers(term);
     }
 
-    /// Waits until this node knows the leader of a term, and that its older locks are lost.
+    /// Prepares this node to reclaim its locks from the leader of `term`; see
+    /// [LockRecovery#awaitTerm].
     public void awaitTerm(long term) {
         recovery.awaitTerm(term);
     }

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/// The grace period of a new leader: it asks each member to reclaim the locks of its sessions, and
-/// grants no other lock until they are done. Blocking, any thread.
+/// Moves SQL locks to a new leader. The leader asks each member to reclaim the locks of its
+/// sessions ([#askOthers]), and the member first waits until it knows that leader ([#awaitTerm]).
+/// Meanwhile [dev.mainstay.sql.txn.LeaderLocks] grants no new lock. Blocking, any thread.
 final class LockRecovery {
-    /// How long a member may take to show that it lives. After a switchover all members are
-    /// expected to; after a failure one of them does not, and every writer waits for it.
+    /// How long a member may take to show that it lives. After a switchover all members should
+    /// answer, so the limit is long. After a failure the old leader may never answer while every
+    /// writer waits, so the limit is short.
     private static final long SWITCHOVER_MILLIS = 1_500;
 
     private static final long FAILOVER_MILLIS = 100;
@@ -69,8 +71,8 @@ final class LockRecovery {
         }
     }
 
-    /// Waits until this member, which a new leader has asked to reclaim, knows the leader of
-    /// `term`.
+    /// Waits a limited time until this member knows the leader of `term`, and then retires its lock
+    /// stream of an older term. Runs on a member that the new leader has asked to reclaim.
     void awaitTerm(long term) {
         long began = System.nanoTime();
         while (System.nanoTime() - began < TimeUnit.MILLISECONDS.toNanos(RECLAIM_MILLIS)) {
