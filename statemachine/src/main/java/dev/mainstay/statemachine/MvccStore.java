@@ -383,6 +383,11 @@ public final class MvccStore implements Store {
     }
 
     @Override
+    public double pressure() {
+        return bytes.pressure();
+    }
+
+    @Override
     public long storedBytes() {
         return bytes.storedBytes();
     }

@@ -132,6 +132,12 @@ public interface Store extends AutoCloseable {
     /// Estimates the bytes of the whole state, in files and in memtables.
     long storedBytes();
 
+    /// Returns how far compaction lags behind the writes: 0 while it keeps up, and 1 or more when
+    /// bulk work must crawl so that no write stalls.
+    default double pressure() {
+        return 0;
+    }
+
     /// Returns metrics by name. No decision may depend on them.
     Map<String, Long> gauges();
 

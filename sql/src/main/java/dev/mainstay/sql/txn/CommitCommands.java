@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 public final class CommitCommands {
 
     /// The size of one part, well below the limit of a log entry.
-    private static final long PART_BYTES = 700 << 10;
+    public static final long PART_BYTES = 700 << 10;
 
     private static final int OVERHEAD = 16;
 

@@ -18,7 +18,8 @@ public final class InternalCommits {
 
     private InternalCommits() {}
 
-    static <T> T run(Supplier<T> commit) {
+    /// Runs an internal commit, and turns its 08007 into 57P03.
+    public static <T> T run(Supplier<T> commit) {
         try {
             return commit.get();
         } catch (SqlException e) {

@@ -51,6 +51,12 @@ public interface ByteStore extends ByteReader, AutoCloseable {
         return 0;
     }
 
+    /// Returns how far compaction lags behind the writes: 0 while it keeps up, and 1 or more when
+    /// bulk work must crawl so that no write stalls.
+    default double pressure() {
+        return 0;
+    }
+
     /// Figures for monitoring, by name: `bytes_on_disk`, `memtable_bytes`, `cache_bytes`,
     /// `open_snapshots`, …
     Map<String, Long> gauges();

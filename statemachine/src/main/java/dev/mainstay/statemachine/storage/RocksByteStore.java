@@ -36,9 +36,6 @@ public final class RocksByteStore implements ByteStore {
 
     private static final long COMPACTION_BYTES_SHORT = 256L << 20;
 
-    /// How many level-0 files may pile up while there is no space to compact them.
-    private static final int FILES_SHORT = 1_000;
-
     private static final List<ColumnFamily> HOLD_VALUES =
             List.of(ColumnFamily.CURRENT, ColumnFamily.ENDED);
     private static final String IMMUTABLE_MEMTABLES = "rocksdb.num-immutable-mem-table";
@@ -164,9 +161,10 @@ public final class RocksByteStore implements ByteStore {
                             // Compactions that lack space must not block the deletes that would
                             // free some.
                             .setLevel0SlowdownWritesTrigger(
-                                    isSoon ? FILES_SHORT : RocksOptions.filesBeforeDelay(family))
-                            .setLevel0StopWritesTrigger(
-                                    isSoon ? FILES_SHORT : RocksOptions.filesBeforeStop(family))
+                                    isSoon
+                                            ? RocksOptions.FILES_BEFORE_STOP
+                                            : RocksOptions.filesBeforeDelay(family))
+
                             // The input of a compaction takes its space twice until the compaction
                             // ends.
                             .setMaxCompactionBytes(
@@ -224,6 +222,14 @@ public final class RocksByteStore implements ByteStore {
         var found = new long[1];
         use("cannot read figures", () -> found[0] = sum(FILE_BYTES) + sum(MEMTABLE_BYTES));
         return found[0];
+    }
+
+    @Override
+    public double pressure() {
+        var found = new double[1];
+        use("cannot read figures", () -> found[0] = CompactionDebt.pressure(database));
+        // While space is short, files pile up on purpose, and the leader refuses what adds data.
+        return isSpaceShort.get() ? 0 : found[0];
     }
 
     @Override

@@ -38,6 +38,9 @@ final class RocksOptions implements AutoCloseable {
     /// More than any disk holds.
     static final long FAR = 1L << 50;
 
+    /// So many level-0 files that RocksDB never stops the apply thread for them.
+    static final int FILES_BEFORE_STOP = 1_000;
+
     final LRUCache cache;
     final SstFileManager files;
     final DBOptions database;
@@ -58,7 +61,7 @@ final class RocksOptions implements AutoCloseable {
             setFamily(options, settings, tables);
             options.setLevel0FileNumCompactionTrigger(filesBeforeCompaction(family))
                     .setLevel0SlowdownWritesTrigger(filesBeforeDelay(family))
-                    .setLevel0StopWritesTrigger(filesBeforeStop(family));
+                    .setLevel0StopWritesTrigger(FILES_BEFORE_STOP);
             if (family == ColumnFamily.ENDED) {
                 // Written with each put, and seldom read: merging later, and more at a time, takes
                 // less work.
@@ -125,7 +128,9 @@ final class RocksOptions implements AutoCloseable {
                 .setAtomicFlush(true)
                 .setSstFileManager(files)
                 .setWriteBufferManager(writeBuffers)
-                .setMaxBackgroundJobs(settings.backgroundJobsMax())
+                // RocksDB uses the additional jobs only while level-0 files pile up. Without them
+                // one long compaction would starve those of all other column families.
+                .setMaxBackgroundJobs(settings.backgroundJobsMax() + 2)
                 .setMaxOpenFiles(settings.openFilesMax())
                 .setBytesPerSync(MB)
                 .setRateLimiter(rateLimiter(settings))
@@ -195,14 +200,13 @@ final class RocksOptions implements AutoCloseable {
         };
     }
 
-    /// Returns the number of level-0 files at which writes slow down.
+    /// Returns the number of level-0 files at which RocksDB slows all writes down. Bulk work has
+    /// slowed down long before: see [CompactionDebt].
     static int filesBeforeDelay(ColumnFamily family) {
-        return family == ColumnFamily.ENDED ? 32 : 20;
-    }
-
-    /// Returns the number of level-0 files at which writes stop.
-    static int filesBeforeStop(ColumnFamily family) {
-        return family == ColumnFamily.ENDED ? 48 : 36;
+        return switch (family) {
+            case CURRENT, OUTCOME, LEASE -> 32;
+            case ENDED, ENDED_KEY, CHANGES, OUTCOME_AGE, STAGE, META -> 64;
+        };
     }
 
     private static boolean isReadByKey(ColumnFamily family) {

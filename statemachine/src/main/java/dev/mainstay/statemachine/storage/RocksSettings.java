@@ -8,7 +8,7 @@ package dev.mainstay.statemachine.storage;
 /// @param writeRateMax bytes per second that flushes and compactions write at most, so that the
 ///   log's fsync is not starved
 /// @param openFilesMax files that are kept open
-/// @param backgroundJobsMax concurrent flushes and compactions
+/// @param backgroundJobsMax concurrent flushes and compactions; two more run while compaction lags
 public record RocksSettings(
         long cacheBytes,
         long writeBufferBytes,

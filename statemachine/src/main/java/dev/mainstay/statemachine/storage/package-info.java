@@ -5,7 +5,7 @@
 /// - The interface: [ByteStore], [ByteReader], [ByteBatch], [ByteCursor], [ByteSnapshot],
 ///   [ColumnFamily], [StorageFailure].
 /// - RocksDB: [RocksByteStore] and the other `Rocks…` classes, [NativeLifetime], [PerFamily],
-///   [CompactionErrors].
+///   [CompactionErrors], [CompactionDebt].
 /// - Read-ahead: [DiskWaits], [ParallelReads].
 /// - In memory, for tests: [MemoryByteStore], [MemoryState], [MemoryImage], [SortedBytes].
 @NullMarked

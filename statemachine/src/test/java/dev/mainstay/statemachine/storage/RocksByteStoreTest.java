@@ -414,4 +414,15 @@ final class RocksByteStoreTest extends ByteStoreContract {
             assertThat(reader.get(ColumnFamily.CURRENT, bytes("key" + i))).isNotNull();
         }
     }
+
+    @Test
+    void pressure_beginsAboveTheUsualFiles_andIsFullBeforeRocksDbDelaysWrites() {
+        assertThat(store.pressure()).isZero();
+        for (var family : ColumnFamily.values()) {
+            int usual = RocksOptions.filesBeforeCompaction(family);
+            assertThat(CompactionDebt.pressure(family, usual, 0, 1)).isZero();
+            assertThat(CompactionDebt.pressure(family, RocksOptions.filesBeforeDelay(family), 0, 0))
+                    .isGreaterThan(1);
+        }
+    }
 }

@@ -24,14 +24,9 @@ final class CommitVerdicts {
     }
 
     /// Throws unless a part of a large transaction was stored: without it the commit would fail.
-    static void requireStaged(Outcome outcome) {
-        boolean isStored =
-                outcome instanceof Outcome.Applied(_, _, var result)
-                        && result.verdict() instanceof Verdict.Done;
-        if (!isStored) {
-            throw outcome instanceof Outcome.NotApplied(ProposalFailure.Refused refused)
-                    ? refused(refused.reason())
-                    : unavailable("a part of the transaction was lost");
+    static void requireStaged(Verdict verdict) {
+        if (!(verdict instanceof Verdict.Done)) {
+            throw unavailable("a part of the transaction was lost");
         }
     }
 
@@ -69,7 +64,7 @@ final class CommitVerdicts {
         };
     }
 
-    private static SqlException refused(ProposalFailure.Reason reason) {
+    static SqlException refused(ProposalFailure.Reason reason) {
         return switch (reason) {
             case DISK_FULL ->
                     new SqlException(

@@ -1,7 +1,6 @@
 package dev.mainstay.server.sql.commit;
 
 import static dev.mainstay.server.sql.commit.CommitVerdicts.answer;
-import static dev.mainstay.server.sql.commit.CommitVerdicts.requireStaged;
 import static dev.mainstay.server.sql.commit.CommitVerdicts.unavailable;
 import static dev.mainstay.server.sql.commit.CommitVerdicts.unknown;
 
@@ -16,6 +15,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.CommitCommands;
 import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.InternalCommits;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.ReplayControl;
 import dev.mainstay.sql.txn.ReplicatedStore;
@@ -29,7 +29,6 @@ import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -48,8 +47,6 @@ public final class GatewayStore implements ReplicatedStore {
 
     private static final long IMPORT_MILLIS = 3_000;
 
-    private static final int PARTS_IN_FLIGHT = 4;
-
     private final Gateway gateway;
     private final FormatGate formats;
     private final long timeoutNanos;
@@ -62,6 +59,7 @@ public final class GatewayStore implements ReplicatedStore {
     private final StandbyWait standbyWait;
     private final AsyncCommitTracker asyncCommits;
     private final LockRecovery recovery;
+    private final BulkPacing pacing;
     private final ReplayControl replay = new ReplayControl(this::open, this::mustResumeReplay);
 
     /// @param link carries requests to the leader
@@ -80,6 +78,7 @@ public final class GatewayStore implements ReplicatedStore {
         this.formats = formats;
         this.timeoutNanos = timeout.toNanos();
         recovery = new LockRecovery(gateway, formats, link);
+        pacing = new BulkPacing(gateway, link, timeoutNanos);
         link.attach(recovery::nodeStatus);
     }
 
@@ -335,11 +334,11 @@ public final class GatewayStore implements ReplicatedStore {
 
     /// Returns this member's progress, for other nodes whose commits wait for it.
     public MemberProgress progress(long flushed, long applied) {
-        var reached = StandbyWait.localProgress(gateway, flushed, applied);
+        var reached =
+                StandbyWait.localProgress(gateway, flushed, applied)
+                        .withPressure(gateway.store().pressure());
         var shown = replay.position();
-        return shown == null
-                ? reached
-                : new MemberProgress(reached.flushed(), Math.min(reached.applied(), shown.index()));
+        return shown == null ? reached : reached.showing(shown.index());
     }
 
     /// Waits until a leader is known. Throws [LockOwner.LostException] if it is this node.
@@ -396,31 +395,35 @@ public final class GatewayStore implements ReplicatedStore {
 
     @Override
     public CommitResult commitForClient(Effects effects) {
-        checkNotCutOff();
-        awaitFormat();
-        var id = effects.id();
-        var commands = CommitCommands.of(effects, gateway.since(), this::newId);
-        stage(commands.subList(0, commands.size() - 1), effects);
+        var last = stage(effects);
         long begin = System.nanoTime();
         var decided = new BlockingReply<Outcome>();
-        gateway.write(commands.getLast(), deadline(effects), decided);
-        var outcome = awaitOutcome(decided, id);
+        gateway.write(last, deadline(effects), decided);
+        var outcome = awaitOutcome(decided, effects.id());
         times.commit.add(System.nanoTime() - begin);
-        return answer(id, outcome);
+        return answer(effects.id(), outcome);
     }
 
-    /// Sends the parts of a large transaction, only a few at a time, because all clients share one
-    /// queue.
-    private void stage(List<Command> parts, Effects effects) {
-        var outcomes = new ArrayBlockingQueue<Outcome>(PARTS_IN_FLIGHT);
-        int sent = 0;
-        int last = parts.size();
-        for (int answered = 0; answered < last; answered++) {
-            for (; sent < Math.min(last, answered + PARTS_IN_FLIGHT); sent++) {
-                gateway.write(parts.get(sent), deadline(effects), outcomes::add);
+    @Override
+    public CommitResult commit(Effects effects) {
+        var command = new RetriedCommand(gateway, stage(effects), timeoutNanos);
+        return InternalCommits.run(() -> answer(effects.id(), command.await()));
+    }
+
+    /// Sends the parts of the effects, if they are large, and returns the command that commits
+    /// them.
+    private Command stage(Effects effects) {
+        checkNotCutOff();
+        awaitFormat();
+        var commands = CommitCommands.of(effects, gateway.since(), this::newId);
+        if (commands.size() > 1) {
+            var bulk = pacing.open();
+            for (var part : commands.subList(0, commands.size() - 1)) {
+                bulk.send(part, CommitCommands.PART_BYTES, CommitVerdicts::requireStaged);
             }
-            requireStaged(take(outcomes::take));
+            bulk.finish();
         }
+        return commands.getLast();
     }
 
     @Override

@@ -75,7 +75,9 @@ final class StandbyWait {
         var status = gateway.status();
         return new MemberProgress(
                 Math.min(status.flushed().value(), status.committed().value()),
-                status.applied().value());
+                status.applied().value(),
+                status.applied().value(),
+                0);
     }
 
     /// See [dev.mainstay.sql.txn.ReplicatedStore#awaitStandbys].

@@ -1,5 +1,6 @@
 /// Connects SQL transactions to the replicated log: views, commits and their verdicts, asynchronous
-/// commits, and waits for standbys. Start at [GatewayStore].
+/// commits, and waits for standbys. Start at [GatewayStore]. Bulk work goes through [BulkCommands],
+/// which [BulkPacing] slows down and [RetriedCommand] keeps alive.
 @NullMarked
 package dev.mainstay.server.sql.commit;
 

@@ -7,9 +7,11 @@ import dev.mainstay.statemachine.mvcc.ByteSource;
 ///
 /// @param flushed the last index on its disk
 /// @param applied the last index that its queries see
-public record MemberProgress(long flushed, long applied) {
+/// @param stored the last index that it has applied; above `applied` while replay is paused
+/// @param pressure see [dev.mainstay.statemachine.Store#pressure]
+public record MemberProgress(long flushed, long applied, long stored, double pressure) {
 
-    public static final MemberProgress NONE = new MemberProgress(-1, -1);
+    public static final MemberProgress NONE = new MemberProgress(-1, -1, -1, 0);
 
     /// Supplies this member's progress.
     @FunctionalInterface
@@ -18,11 +20,31 @@ public record MemberProgress(long flushed, long applied) {
         MemberProgress await(long flushed, long applied);
     }
 
+    /// Returns this progress for a member whose queries see no more than `index`.
+    public MemberProgress showing(long index) {
+        return new MemberProgress(flushed, Math.min(applied, index), stored, pressure);
+    }
+
+    public MemberProgress withPressure(double now) {
+        return new MemberProgress(flushed, applied, stored, now);
+    }
+
     byte[] encode() {
-        return new ByteSink(16).int64(flushed).int64(applied).toByteArray();
+        return new ByteSink(32)
+                .int64(flushed)
+                .int64(applied)
+                .int64(stored)
+                .int64(Double.doubleToLongBits(pressure))
+                .toByteArray();
     }
 
     static MemberProgress decode(ByteSource in) {
-        return new MemberProgress(in.int64(), in.int64());
+        long flushed = in.int64();
+        long applied = in.int64();
+        // Older builds neither send nor read the last two fields.
+        return in.remaining() == 0
+                ? new MemberProgress(flushed, applied, applied, 0)
+                : new MemberProgress(
+                        flushed, applied, in.int64(), Double.longBitsToDouble(in.int64()));
     }
 }

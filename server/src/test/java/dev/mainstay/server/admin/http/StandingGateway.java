@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A fake gateway that keeps the role that a test or a fake node gives it.
@@ -32,6 +33,12 @@ public final class StandingGateway implements Gateway, Members {
     private volatile boolean isDeviant;
     private volatile boolean isStarting;
     private final Position position = new Position(9, 1, 5, 1_000, 0);
+
+    /// Volatile: set by tests.
+    private volatile Function<Command, Outcome> writes =
+            _ -> {
+                throw new UnsupportedOperationException();
+            };
 
     public StandingGateway(List<Member> voters, MemberId self) {
         this.voters = List.copyOf(voters);
@@ -161,12 +168,17 @@ public final class StandingGateway implements Gateway, Members {
 
     @Override
     public long since() {
-        throw notAsked();
+        return 1;
     }
 
     @Override
     public void write(Command command, long deadline, Consumer<Outcome> done) {
-        throw notAsked();
+        done.accept(writes.apply(command));
+    }
+
+    /// Sets the outcome of each later write.
+    public void answerWrites(Function<Command, Outcome> answers) {
+        writes = answers;
     }
 
     /// Simulates that the others have elected another leader, without this node's knowledge.

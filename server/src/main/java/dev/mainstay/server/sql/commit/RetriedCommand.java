@@ -1,0 +1,89 @@
+package dev.mainstay.server.sql.commit;
+
+import dev.mainstay.consensus.ProposalFailure;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.Outcome;
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.statemachine.command.Command;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/// A command of the engine's own, which outlasts a slow cluster: after a timeout it is proposed
+/// again under the same id, as long as a leader is known. The state machine executes the id once.
+/// Belongs to the thread that created it.
+final class RetriedCommand {
+    private static final long TOTAL_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
+    private static final long FULL_QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final Gateway gateway;
+    private final Command command;
+    private final long timeoutNanos;
+    private final long began = System.nanoTime();
+    private BlockingReply<Outcome> reply = new BlockingReply<>();
+
+    /// Proposes the command, without waiting.
+    RetriedCommand(Gateway gateway, Command command, long timeoutNanos) {
+        this.gateway = gateway;
+        this.command = command;
+        this.timeoutNanos = timeoutNanos;
+        gateway.write(command, began + timeoutNanos, reply);
+    }
+
+    /// Waits for the last outcome. A refusal after an attempt in doubt is reported as unknown.
+    /// Obeys [Interrupts], after which the command may still be applied.
+    Outcome await() {
+        boolean isInDoubt = false;
+        while (true) {
+            var outcome = take();
+            if (!(outcome instanceof Outcome.NotApplied(var why))) {
+                return outcome;
+            }
+            isInDoubt |= why instanceof ProposalFailure.Unknown;
+            if (!isWorthRetrying(reason(why))) {
+                return isInDoubt
+                        ? new Outcome.NotApplied(new ProposalFailure.Unknown(reason(why)))
+                        : outcome;
+            }
+            LockSupport.parkNanos(FULL_QUEUE_NANOS);
+            reply = new BlockingReply<>();
+            gateway.write(command, System.nanoTime() + timeoutNanos, reply);
+        }
+    }
+
+    private static ProposalFailure.Reason reason(ProposalFailure failure) {
+        return switch (failure) {
+            case ProposalFailure.Refused refused -> refused.reason();
+            case ProposalFailure.Unknown unknown -> unknown.reason();
+        };
+    }
+
+    private boolean isWorthRetrying(ProposalFailure.Reason reason) {
+        return switch (reason) {
+            case DISK_FULL, SHUTTING_DOWN, TOO_LARGE -> false;
+            case NOT_LEADER, NO_QUORUM, QUEUE_FULL, TIMED_OUT ->
+                    gateway.status().leader() != null
+                            && !gateway.isCutOff()
+                            && System.nanoTime() - began < TOTAL_NANOS_MAX;
+        };
+    }
+
+    private Outcome take() {
+        try {
+            return reply.take(this::checkInterrupts);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SqlException(
+                    SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
+        }
+    }
+
+    /// Lets the client end the wait, but only after the first timeout, so that a command's outcome
+    /// is known whenever the cluster works normally.
+    private void checkInterrupts() {
+        if (System.nanoTime() - began > timeoutNanos) {
+            Interrupts.check();
+        }
+    }
+}

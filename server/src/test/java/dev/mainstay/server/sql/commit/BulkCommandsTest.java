@@ -1,0 +1,105 @@
+package dev.mainstay.server.sql.commit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.consensus.LogIndex;
+import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.ProposalFailure;
+import dev.mainstay.consensus.ProposalFailure.Reason;
+import dev.mainstay.consensus.Role;
+import dev.mainstay.server.admin.http.StandingGateway;
+import dev.mainstay.server.gateway.Outcome;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.CommandResult;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.command.Verdict;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+
+class BulkCommandsTest {
+    private static final MemberId SELF = new MemberId("n1", 1);
+    private static final Verdict DONE = new Verdict.Done(1, true);
+
+    private final StandingGateway gateway =
+            new StandingGateway(List.of(new Member(SELF, "a:1", "a:2", "a:3", "a:4")), SELF);
+    private final Queue<ProposalFailure> failures = new ArrayDeque<>();
+    private final List<Long> proposed = new ArrayList<>();
+    private final List<Verdict> verdicts = new ArrayList<>();
+    private final List<Long> paced = new ArrayList<>();
+    private final BulkCommands bulk;
+
+    BulkCommandsTest() {
+        gateway.answerWrites(this::answer);
+        bulk = new BulkCommands(gateway, paced::add, 1);
+    }
+
+    private Outcome answer(Command command) {
+        proposed.add(command.id().low());
+        var failure = failures.poll();
+        var result = new CommandResult(command.id(), DONE, false, List.of());
+        return failure == null
+                ? new Outcome.Applied(1, new LogIndex(1), result)
+                : new Outcome.NotApplied(failure);
+    }
+
+    private void send(long id) {
+        bulk.send(new Command.Unstage(new TxnId(0, id), 1, 1), 100 * id, verdicts::add);
+    }
+
+    @Test
+    void commands_arePacedAndPipelined() {
+        send(1);
+        send(2);
+        send(3);
+        assertThat(verdicts).isEmpty();
+        send(4);
+        assertThat(verdicts).hasSize(1);
+
+        bulk.finish();
+
+        assertThat(verdicts).hasSize(4);
+        assertThat(paced).containsExactly(100L, 200L, 300L, 400L);
+    }
+
+    @Test
+    void aSlowCommand_isProposedAgainUnderItsId_whileThereIsALeader() {
+        gateway.become(Role.LEADER, true, SELF, 9);
+        failures.add(new ProposalFailure.Unknown(Reason.TIMED_OUT));
+        failures.add(new ProposalFailure.Refused(Reason.QUEUE_FULL, null));
+
+        send(7);
+        bulk.finish();
+
+        assertThat(proposed).containsExactly(7L, 7L, 7L);
+        assertThat(verdicts).containsExactly(DONE);
+    }
+
+    @Test
+    void withoutALeader_aLoadFailsAsUnavailable_andNeverAsUnknown() {
+        gateway.become(Role.FOLLOWER, false, null, 9);
+        failures.add(new ProposalFailure.Unknown(Reason.TIMED_OUT));
+
+        send(7);
+
+        assertThatThrownBy(bulk::finish)
+                .isInstanceOfSatisfying(
+                        SqlException.class,
+                        e -> assertThat(e.state()).isEqualTo(SqlState.CANNOT_CONNECT_NOW));
+    }
+
+    @Test
+    void thePause_growsSmoothlyWithThePressure_andHasALimit() {
+        assertThat(BulkPacing.pauseNanos(0, 1 << 20)).isZero();
+        assertThat(BulkPacing.pauseNanos(0.25, 1 << 20))
+                .isPositive()
+                .isLessThan(BulkPacing.pauseNanos(1, 1 << 20) / 10);
+        assertThat(BulkPacing.pauseNanos(50, 1 << 20)).isEqualTo(BulkPacing.pauseNanos(2, 1 << 20));
+    }
+}
