@@ -43,6 +43,15 @@ final class SessionPlanContext implements PlanContext {
 
     @Override
     public Expr.@Nullable Const fold(Expr expression) {
+        return ConstantFolding.fold(expression, execution());
+    }
+
+    @Override
+    public Expr.@Nullable Const estimate(Expr expression) {
+        return ConstantFolding.estimate(expression, execution());
+    }
+
+    private Execution execution() {
         var shared = execution;
         if (shared == null) {
             shared =
@@ -54,7 +63,7 @@ final class SessionPlanContext implements PlanContext {
                             new StatementMemory(MEMORY, Runtime.getRuntime().maxMemory() / 8));
             execution = shared;
         }
-        return ConstantFolding.fold(expression, shared);
+        return shared;
     }
 
     @Override

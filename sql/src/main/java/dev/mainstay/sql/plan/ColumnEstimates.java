@@ -2,10 +2,14 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.type.Oids;
-import dev.mainstay.sql.type.Types;
+import dev.mainstay.sql.type.Zone;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Estimates the values in a level's columns, from [Statistics] where there are any. PostgreSQL's
@@ -13,9 +17,16 @@ import org.jspecify.annotations.Nullable;
 final class ColumnEstimates {
 
     static final double DEFAULT_ROWS = 1000;
+    private static final Set<Integer> TIMES = Set.of(Oids.DATE, Oids.TIMESTAMP, Oids.TIMESTAMPTZ);
     private static final double DEFAULT_DISTINCT = 200;
 
+    /// A column is skewed if its most common value is this many times as frequent as the average.
+    private static final double SKEW = 10;
+
     private final QueryLevel level;
+
+    /// The number of distinct values that is assumed for each expression of an index.
+    private final Map<Expr, Double> indexed = new HashMap<>();
 
     ColumnEstimates(QueryLevel level) {
         this.level = level;
@@ -55,13 +66,71 @@ final class ColumnEstimates {
     }
 
     private static Expr inner(Expr expression) {
-        return expression instanceof Expr.Relabel label ? inner(label.argument()) : expression;
+        return Simplifier.withoutRelabel(expression);
     }
 
-    boolean isKnown(Expr condition) {
-        return condition instanceof Expr.OperatorCall call
-                && (column(call.arguments().getFirst()) != null
-                        || column(call.arguments().getLast()) != null);
+    /// Assumes that an index's expression has as many values as the columns that it is computed
+    /// from.
+    void noteIndex(IndexExpressions index) {
+        for (var key : index.expressions()) {
+            if (!(inner(key) instanceof Expr.Var) && key.type() != Oids.BOOL) {
+                boolean isUnique = index.index().isUnique() && index.expressions().size() == 1;
+                indexed.merge(
+                        inner(key),
+                        isUnique ? rows(index.relation()) : mostDistinct(key),
+                        Math::max);
+            }
+        }
+    }
+
+    private double mostDistinct(Expr expression) {
+        if (expression instanceof Expr.Var) {
+            return distinct(expression);
+        }
+        double[] most = {DEFAULT_DISTINCT};
+        ExprTree.each(expression, child -> most[0] = Math.max(most[0], mostDistinct(child)));
+        return most[0];
+    }
+
+    /// Returns whether the expression has one value for all rows.
+    boolean isFixed(Expr expression) {
+        return level.bits(expression) == 0;
+    }
+
+    /// Records that the column is compared with a value that the planner does not know.
+    void noteUnknownValue(Expr expression) {
+        var known = column(expression);
+        if (known != null
+                && !known.frequencies().isEmpty()
+                && known.frequencies().getFirst() * distinct(expression) > SKEW) {
+            level.planning.context.noteSkewedColumn();
+        }
+    }
+
+    /// Returns the present value of an expression in the type of the column that it is compared
+    /// with, or null if the value is unknown.
+    Expr.@Nullable Const value(Expr expression, Expr column) {
+        var known =
+                expression instanceof Expr.Const constant
+                        ? constant
+                        : column(column) == null
+                                ? null
+                                : level.planning.context.estimate(expression);
+        var value = known == null ? null : known.value();
+        if (known == null
+                || value == null
+                || !TIMES.contains(known.type())
+                || !TIMES.contains(column.type())) {
+            return known;
+        }
+        var nearest = IndexBoundValues.nearest(value, known.type(), column.type(), true, Zone.UTC);
+        return new Expr.Const(column.type(), -1, nearest.value(), 0);
+    }
+
+    /// Returns the fraction of NULLs, or 0 without statistics.
+    double knownNulls(Expr expression) {
+        var known = column(expression);
+        return known == null ? 0 : known.nullFraction();
     }
 
     double nulls(Expr expression) {
@@ -72,7 +141,9 @@ final class ColumnEstimates {
     /// Estimates the number of distinct values.
     double distinct(Expr expression) {
         if (!(inner(expression) instanceof Expr.Var column)) {
-            return expression instanceof Expr.Const ? 1 : DEFAULT_DISTINCT;
+            return expression instanceof Expr.Const
+                    ? 1
+                    : indexed.getOrDefault(inner(expression), DEFAULT_DISTINCT);
         }
         var relation = relation(column);
         if (relation == null) {
@@ -121,8 +192,9 @@ final class ColumnEstimates {
         return Math.max(0, 1 - common - known.nullFraction()) / others;
     }
 
-    /// Estimates the fraction of rows with a smaller value, or returns null without statistics.
-    @Nullable Double below(Expr expression, Expr.Const value) {
+    /// Estimates the fraction of rows below or above a value, or returns null without statistics.
+    @Nullable Double range(
+            Expr expression, Expr.Const value, boolean isBelow, boolean isInclusive) {
         var known = column(expression);
         if (known == null || value.value() == null) {
             return null;
@@ -130,18 +202,23 @@ final class ColumnEstimates {
         if (known.histogram().size() < 2 && known.common().isEmpty()) {
             return null;
         }
-        double below = 0;
+        double matching = 0;
         double common = 0;
         for (int i = 0; i < known.common().size(); i++) {
+            int order = compare(value, known.common().get(i));
             common += known.frequencies().get(i);
-            below += compare(value, known.common().get(i)) > 0 ? known.frequencies().get(i) : 0;
+            matching +=
+                    (order == 0 ? isInclusive : (order > 0) == isBelow)
+                            ? known.frequencies().get(i)
+                            : 0;
         }
         double rest = Math.max(0, 1 - common - known.nullFraction());
-        return below + rest * position(known.histogram(), value);
+        double position = position(known.histogram(), value);
+        return matching + rest * (isBelow ? position : 1 - position);
     }
 
     /// Returns the value's position in the histogram, from 0 to 1.
-    private static double position(List<Object> bounds, Expr.Const value) {
+    private double position(List<Object> bounds, Expr.Const value) {
         if (bounds.size() < 2) {
             return 0.5;
         }
@@ -171,7 +248,7 @@ final class ColumnEstimates {
     }
 
     /// Values of different Java classes (an int4 beside an int8) are compared as numbers.
-    private static int compare(Expr.Const value, Object other) {
+    private int compare(Expr.Const value, Object other) {
         var own = value.value();
         if (own == null) {
             return -1;
@@ -181,7 +258,7 @@ final class ColumnEstimates {
                     ? Double.compare(a.doubleValue(), b.doubleValue())
                     : -1;
         }
-        var type = Types.of(value.type());
+        var type = level.planning.context.catalog().type(value.type());
         if (type != null) {
             return type.codec().compare(own, other);
         }

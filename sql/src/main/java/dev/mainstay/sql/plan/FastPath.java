@@ -2,7 +2,9 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.Recheck;
 import dev.mainstay.sql.query.Expr;
@@ -10,6 +12,7 @@ import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -78,14 +81,14 @@ final class FastPath {
     }
 
     private Plan.@Nullable Statement plan(Relation.Index primary) {
-        var equal = new @Nullable Expr[primary.parts().size()];
+        var equal = new @Nullable IndexCondition[primary.parts().size()];
         var rest = new ArrayList<Expr>();
         for (var condition : Simplifier.conjuncts(query.where)) {
             if (!bind(condition, primary, equal)) {
                 rest.add(condition);
             }
         }
-        var keys = new ArrayList<Expr>(equal.length);
+        var keys = new ArrayList<IndexCondition>(equal.length);
         for (var value : equal) {
             if (value == null) {
                 return null;
@@ -110,7 +113,8 @@ final class FastPath {
 
     /// Records the value if the condition equates a key column with it by the index's own equality.
     /// Returns whether it did.
-    private static boolean bind(Expr condition, Relation.Index primary, @Nullable Expr[] equal) {
+    private static boolean bind(
+            Expr condition, Relation.Index primary, @Nullable IndexCondition[] equal) {
         if (!(condition instanceof Expr.OperatorCall call)
                 || call.kind() != OperatorForm.PLAIN
                 || call.arguments().size() != 2) {
@@ -118,31 +122,43 @@ final class FastPath {
         }
         var left = call.arguments().getFirst();
         var right = call.arguments().getLast();
-        return bind(call, left, right, primary, equal) || bind(call, right, left, primary, equal);
+        int commuted = BuiltInOperators.get(call.operator()).commutator();
+        return bind(call.operator(), left, right, primary, equal)
+                || bind(commuted, right, left, primary, equal);
     }
 
     private static boolean bind(
-            Expr.OperatorCall call,
+            int operator,
             Expr key,
             Expr value,
             Relation.Index primary,
-            @Nullable Expr[] equal) {
-        var inner = key instanceof Expr.Relabel label ? label.argument() : key;
-        if (!(inner instanceof Expr.Var column) || !isConstantOrParameter(value)) {
+            @Nullable IndexCondition[] equal) {
+        if (!(Simplifier.withoutRelabel(key) instanceof Expr.Var column)
+                || !isConstantOrParameter(value)) {
             return false;
         }
         for (int i = 0; i < equal.length; i++) {
             var part = primary.parts().get(i);
             if (part.column() == column.attribute() && equal[i] == null) {
                 int family = OperatorFamilies.family(part.operatorClass(), part.type());
-                boolean isEqual =
-                        OperatorFamilies.strategy(call.operator(), family) == OperatorFamilies.EQUAL
-                                && key.type() == value.type();
-                equal[i] = isEqual ? value : null;
-                return isEqual;
+                if (OperatorFamilies.strategy(operator, family) == OperatorFamilies.EQUAL) {
+                    equal[i] = equality(operator, key, value);
+                }
+                return equal[i] != null;
             }
         }
         return false;
+    }
+
+    /// Returns null if the value may equal several keys, or is a row of another type.
+    private static @Nullable IndexCondition equality(int operator, Expr key, Expr value) {
+        var types = BuiltInOperators.get(operator);
+        if (!IndexBoundValues.isExact(types.right(), types.left())
+                || (types.left() == Oids.RECORD && key.type() != value.type())) {
+            return null;
+        }
+        var operand = new IndexCondition.Operand(value, types.right(), types.left());
+        return new IndexCondition.Comparison(IndexCondition.Strategy.EQUAL, operand, false);
     }
 
     /// Returns whether the value is a constant or a parameter. Calls are left to the full planner,
@@ -153,7 +169,7 @@ final class FastPath {
                 || (value instanceof Expr.Relabel label && isConstantOrParameter(label.argument()));
     }
 
-    private Plan select(Relation.Index primary, List<Expr> keys, @Nullable Expr filter) {
+    private Plan select(Relation.Index primary, List<IndexCondition> keys, @Nullable Expr filter) {
         var results = new ArrayList<Expr>(query.targets.size());
         boolean isPlain = true;
         for (var target : query.targets) {
@@ -169,7 +185,7 @@ final class FastPath {
                 : new Plan.Project(scan, results, ONE);
     }
 
-    private Plan change(Relation.Index primary, List<Expr> keys, @Nullable Expr filter) {
+    private Plan change(Relation.Index primary, List<IndexCondition> keys, @Nullable Expr filter) {
         int[] updated = new int[query.targets.size()];
         var values = new ArrayList<Expr>(updated.length);
         for (var target : query.targets) {
@@ -214,16 +230,14 @@ final class FastPath {
                 Recheck.Join.inner(List.of(), condition));
     }
 
-    private Plan scan(Relation.Index primary, List<Expr> keys, @Nullable Expr filter) {
+    private Plan scan(Relation.Index primary, List<IndexCondition> keys, @Nullable Expr filter) {
         return new Plan.IndexScan(
                 table,
                 alias,
                 primary,
                 columns.stream().mapToInt(Integer::intValue).toArray(),
                 keys,
-                null,
-                null,
-                null,
+                List.of(),
                 false,
                 true,
                 filter,

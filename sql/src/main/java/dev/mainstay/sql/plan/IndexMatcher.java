@@ -1,10 +1,15 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.function.BuiltInCasts;
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.plan.tree.IndexCondition;
+import dev.mainstay.sql.plan.tree.IndexCondition.Comparison;
+import dev.mainstay.sql.plan.tree.IndexCondition.Operand;
+import dev.mainstay.sql.plan.tree.IndexCondition.Strategy;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
-import dev.mainstay.sql.query.RowCompareKind;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -15,231 +20,289 @@ import org.jspecify.annotations.Nullable;
 /// Matches conditions to the columns of one index, from its first column on. PostgreSQL's
 /// counterpart is `match_clauses_to_index`.
 final class IndexMatcher {
+    /// The operators `<<` and `<<=` of `inet`.
+    private static final Set<Integer> SUBNET = Set.of(931, 932);
 
-    private final QueryLevel level;
-    private final long table;
-    private final Relation.Index index;
     private final IndexExpressions source;
-    private final List<Expr> keys;
+    private final Relation.Index index;
     private final List<Clause> clauses;
 
-    private final List<Expr> equal = new ArrayList<>();
-    private @Nullable Expr anyOf;
-    private Plan.@Nullable Bound from;
-    private Plan.@Nullable Bound to;
-    private final Set<Clause> exact = new LinkedHashSet<>();
-    private final Set<Clause> bounding = new LinkedHashSet<>();
+    /// What a clause says about an index column. With `isExact` it says nothing more.
+    private record Match(Clause clause, IndexCondition condition, boolean isExact) {}
 
-    /// A comparison of an index column with a value. With `isExact` it expresses the whole
-    /// condition.
-    private record Match(int strategy, Expr value, boolean isExact) {}
-
-    IndexMatcher(IndexExpressions index, List<Clause> clauses) {
-        this.level = index.table().level;
-        this.table = index.table().bit;
-        this.index = index.index();
-        this.source = index;
-        this.keys = index.expressions();
+    IndexMatcher(IndexExpressions source, List<Clause> clauses) {
+        this.source = source;
+        this.index = source.index();
         this.clauses = clauses;
-        for (var clause : clauses) {
-            if (index.implies(clause)) {
-                exact.add(clause);
-            }
-        }
     }
 
-    IndexUse match() {
-        for (int i = 0; i < keys.size(); i++) {
-            boolean isSorted = !source.isOutdated(index.parts().get(i));
-            if (!isSorted && anyOf != null) {
+    /// Returns the narrowest bounds. If they have several arrays, whose seeks multiply, also
+    /// returns bounds with one array.
+    List<IndexUse> matches() {
+        var narrowest = match(Integer.MAX_VALUE);
+        return narrowest.arrays() > 1 ? List.of(narrowest, match(1)) : List.of(narrowest);
+    }
+
+    /// @param arraysMax how many columns may be looked up by `= ANY`
+    private IndexUse match(int arraysMax) {
+        var keys = new ArrayList<Match>();
+        var range = new ArrayList<Match>();
+        int arrays = 0;
+        for (int position = 0; position < index.parts().size(); position++) {
+            var matches = new ArrayList<Match>();
+            for (var clause : clauses) {
+                collect(clause, position, matches);
+            }
+            var key = key(matches, false);
+            if (key == null && arrays++ < arraysMax) {
+                key = key(matches, true);
+            }
+            if (key == null) {
+                range.addAll(isSorted(position) ? matches : List.of());
                 break;
             }
-            if (!equal(i)) {
-                if (anyOf == null && elements(i)) {
-                    continue;
-                }
-                if (isSorted) {
-                    range(i);
-                }
-                break;
+            keys.add(key);
+        }
+        return use(keys, range);
+    }
+
+    /// Returns a match that fixes the column to one value or, with `isAny`, to those of an array.
+    private static @Nullable Match key(List<Match> matches, boolean isAny) {
+        for (var match : matches) {
+            boolean isKey =
+                    switch (match.condition()) {
+                        case Comparison c ->
+                                c.strategy() == Strategy.EQUAL
+                                        && c.isAny() == isAny
+                                        && match.isExact();
+                        case IndexCondition.NullTest c -> !c.isNot();
+                        case IndexCondition.RowComparison _, IndexCondition.Prefix _ -> false;
+                    };
+            if (isKey) {
+                return match;
             }
         }
-        if (source.isOutdated()) {
-            // The scan reads the whole index for an ambiguous value, so each row must be checked.
-            exact.clear();
+        return null;
+    }
+
+    private IndexUse use(List<Match> keys, List<Match> range) {
+        var exact = new LinkedHashSet<Clause>();
+        var bounding = new LinkedHashSet<Clause>();
+        clauses.stream().filter(source::implies).forEach(exact::add);
+        for (var match : keys) {
+            bounding.add(match.clause());
+            exact.add(match.clause());
         }
+        for (var match : range) {
+            bounding.add(match.clause());
+            // A range that spans the elements of `= ANY` also has the values between them.
+            if (match.isExact()
+                    && !(match.condition() instanceof Comparison c
+                            && c.strategy() == Strategy.EQUAL)) {
+                exact.add(match.clause());
+            }
+        }
+        boolean isOutdated = source.isOutdated();
         boolean isUnique =
                 index.isAlwaysUnique()
-                        && !source.isOutdated()
-                        && index.predicate() == null
-                        && equal.size() == keys.size();
+                        && !isOutdated
+                        && keys.size() == index.parts().size()
+                        && keys.stream()
+                                .allMatch(key ->
+                                        key.condition() instanceof Comparison c && !c.isAny());
         return new IndexUse(
                 index,
-                equal,
-                anyOf,
-                from,
-                to,
-                List.copyOf(exact),
+                Simplifier.conjuncts(source.predicate()),
+                keys.stream().map(Match::condition).toList(),
+                range.stream().map(Match::condition).toList(),
+                // The scan reads a whole outdated index for an ambiguous value.
+                isOutdated ? List.of() : List.copyOf(exact),
                 List.copyOf(bounding),
                 false,
                 isUnique);
     }
 
-    /// Binds the column to one value, and returns whether matching can continue. After an `anyOf`,
-    /// the value becomes a range and matching ends.
-    private boolean equal(int position) {
-        for (var clause : clauses) {
-            var match = match(clause, position);
-            if (match != null && match.strategy() == OperatorFamilies.EQUAL) {
-                note(clause, match);
-                if (anyOf == null) {
-                    equal.add(match.value());
-                    return true;
-                }
-                from = new Plan.Bound(match.value(), true);
-                to = from;
-                return false;
-            }
-        }
-        return false;
-    }
-
-    private void note(Clause clause, Match match) {
-        bounding.add(clause);
-        if (match.isExact()) {
-            exact.add(clause);
+    private void collect(Clause clause, int position, List<Match> to) {
+        var condition = clause.expression;
+        var found = isKey(condition, position) ? truth(true) : condition(condition, position);
+        if (found != null) {
+            to.add(new Match(clause, found, isExact(found)));
+        } else if (condition instanceof Expr.OperatorCall call) {
+            subnet(call, position).forEach(bound -> to.add(new Match(clause, bound, false)));
         }
     }
 
-    private boolean elements(int position) {
-        for (var clause : clauses) {
-            if (clause.expression instanceof Expr.ScalarArrayCall call
-                    && !call.isAll()
-                    && isKey(call.scalar(), position)
-                    && strategy(call.operator(), position) == OperatorFamilies.EQUAL
-                    && isKnownBeforeScan(call.array())) {
-                anyOf = IndexBoundValues.fitElements(call.array(), call.operator());
-                if (anyOf == null) {
-                    continue;
-                }
-                bounding.add(clause);
-                exact.add(clause);
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private void range(int position) {
-        for (var clause : clauses) {
-            if (from != null && to != null) {
-                return;
-            }
-            var match = match(clause, position);
-            if (match != null) {
-                range(clause, match);
-            } else if (LikePrefix.isPattern(clause.expression)) {
-                prefix(clause, position);
-            }
-        }
-    }
-
-    private void range(Clause clause, Match match) {
-        boolean isInclusive =
-                match.strategy() == OperatorFamilies.LESS_OR_EQUAL
-                        || match.strategy() == OperatorFamilies.GREATER_OR_EQUAL;
-        var bound = new Plan.Bound(match.value(), isInclusive);
-        if (match.strategy() > OperatorFamilies.EQUAL && from == null) {
-            from = bound;
-            note(clause, match);
-        } else if (match.strategy() < OperatorFamilies.EQUAL && to == null) {
-            to = bound;
-            note(clause, match);
-        }
-    }
-
-    private void prefix(Clause clause, int position) {
-        var call = (Expr.OperatorCall) clause.expression;
-        var prefix = LikePrefix.prefix(call);
-        if (prefix != null
-                && from == null
-                && to == null
-                && isKey(call.arguments().getFirst(), position)) {
-            from = new Plan.Bound(LikePrefix.text(prefix), true);
-            var end = LikePrefix.upperBound(prefix);
-            to = end == null ? null : new Plan.Bound(LikePrefix.text(end), false);
-            bounding.add(clause);
-        }
-    }
-
-    private @Nullable Match match(Clause clause, int position) {
-        return switch (clause.expression) {
-            case Expr.OperatorCall call
-                    when call.kind() == OperatorForm.PLAIN && call.arguments().size() == 2 -> {
-                var found = match(call, position);
-                if (found == null) {
-                    var commuted = OperatorFamilies.commuted(call);
-                    found = commuted == null ? null : match(commuted, position);
-                }
-                yield found;
-            }
-            case Expr.RowCompare rows -> first(rows, position);
-            case Expr.Bool e when e.kind() == Expr.BoolKind.NOT ->
-                    isKey(e.arguments().getFirst(), position)
-                            ? new Match(OperatorFamilies.EQUAL, Simplifier.FALSE, true)
-                            : null;
-            default ->
-                    clause.expression.type() == Oids.BOOL && isKey(clause.expression, position)
-                            ? new Match(OperatorFamilies.EQUAL, Simplifier.TRUE, true)
-                            : null;
+    private static boolean isExact(IndexCondition condition) {
+        return switch (condition) {
+            case Comparison c ->
+                    IndexBoundValues.isExact(c.operand().type(), c.operand().columnType());
+            case IndexCondition.NullTest _ -> true;
+            case IndexCondition.RowComparison _, IndexCondition.Prefix _ -> false;
         };
     }
 
-    private @Nullable Match match(Expr.OperatorCall call, int position) {
-        var key = call.arguments().getFirst();
-        var value = call.arguments().getLast();
-        int strategy = strategy(call.operator(), position);
-        if (strategy == 0 || !isKey(key, position) || !isKnownBeforeScan(value)) {
-            return null;
+    private @Nullable IndexCondition condition(Expr condition, int position) {
+        var prefix = LikePrefix.of(condition);
+        if (prefix != null) {
+            return isKey(prefix.text(), position)
+                            && isKnownBeforeScan(prefix.condition().pattern())
+                            && prefix.suits(family(position))
+                    ? prefix.condition()
+                    : null;
         }
-        var fitted =
-                strategy == OperatorFamilies.EQUAL
-                        ? IndexBoundValues.fitEqual(value, value.type(), key.type())
-                        : IndexBoundValues.fit(value, value.type(), key.type());
-        return fitted == null ? null : new Match(strategy, fitted, true);
+        return switch (condition) {
+            case Expr.OperatorCall call
+                    when call.kind() == OperatorForm.PLAIN && call.arguments().size() == 2 -> {
+                var left = call.arguments().getFirst();
+                var right = call.arguments().getLast();
+                var found = comparison(call.operator(), left, right, position, false);
+                yield found != null
+                        ? found
+                        : comparison(commutator(call.operator()), right, left, position, false);
+            }
+            case Expr.ScalarArrayCall call when !call.isAll() ->
+                    comparison(call.operator(), call.scalar(), call.array(), position, true);
+            case Expr.RowCompare rows -> {
+                var found = rows(rows.operators(), rows.left(), rows.right(), position);
+                var commuted = rows.operators().stream().map(IndexMatcher::commutator).toList();
+                yield found != null ? found : rows(commuted, rows.right(), rows.left(), position);
+            }
+            case Expr.NullTest test when !test.isRow() && isKey(test.argument(), position) ->
+                    new IndexCondition.NullTest(test.isNot());
+            case Expr.BooleanTest(var argument, Boolean value, boolean isNot, _)
+                    when value != null && !isNot && isKey(argument, position) ->
+                    truth(value);
+            case Expr.Bool e
+                    when e.kind() == Expr.BoolKind.NOT
+                            && isKey(e.arguments().getFirst(), position) ->
+                    truth(false);
+            default -> null;
+        };
     }
 
-    /// Derives an inexact bound on `a` from `(a, b) > (1, 2)`.
-    private @Nullable Match first(Expr.RowCompare rows, int position) {
-        var value = rows.right().getFirst();
-        if (!isKey(rows.left().getFirst(), position)
-                || !isKnownBeforeScan(value)
-                || value.type() != rows.left().getFirst().type()
-                || strategy(rows.operators().getFirst(), position) == 0) {
+    private static int commutator(int operator) {
+        return BuiltInOperators.get(operator).commutator();
+    }
+
+    private static IndexCondition truth(boolean value) {
+        var operand = new Operand(value ? Simplifier.TRUE : Simplifier.FALSE, Oids.BOOL, Oids.BOOL);
+        return new Comparison(Strategy.EQUAL, operand, false);
+    }
+
+    private @Nullable Comparison comparison(
+            int operator, Expr key, Expr value, int position, boolean isAny) {
+        int strategy = OperatorFamilies.strategy(operator, family(position));
+        if (strategy == 0) {
             return null;
         }
-        boolean isLess =
-                rows.kind() == RowCompareKind.LESS || rows.kind() == RowCompareKind.LESS_OR_EQUAL;
-        return new Match(
-                isLess ? OperatorFamilies.LESS_OR_EQUAL : OperatorFamilies.GREATER_OR_EQUAL,
-                value,
-                false);
+        var types = BuiltInOperators.get(operator);
+        int columnType = isKey(key, position) ? types.left() : widenedKeyType(key, position);
+        // An anonymous row may have fields of other types, and so other keys.
+        boolean isOtherRow = columnType == Oids.RECORD && !isAny && key.type() != value.type();
+        return columnType == 0 || isOtherRow || !isKnownBeforeScan(value)
+                ? null
+                : new Comparison(
+                        Strategy.of(strategy),
+                        new Operand(value, types.right(), columnType),
+                        isAny);
+    }
+
+    /// Returns the column's type if the expression casts the column to a wider integer, else 0.
+    private int widenedKeyType(Expr expression, int position) {
+        if (expression instanceof Expr.FunctionCall call
+                && (call.type() == Oids.INT8 || call.type() == Oids.INT4)
+                && call.arguments().size() == 1
+                && isKey(call.arguments().getFirst(), position)) {
+            int type = call.arguments().getFirst().type();
+            var cast =
+                    type == Oids.INT2 || type == Oids.INT4
+                            ? BuiltInCasts.of(type, call.type())
+                            : null;
+            return cast != null && cast.function() == call.function() ? type : 0;
+        }
+        return 0;
+    }
+
+    /// Matches as many leading fields of `(a, b) > (1, 2)` as the index has in that order.
+    private @Nullable IndexCondition rows(
+            List<Integer> operators, List<Expr> keys, List<Expr> values, int position) {
+        var parts = index.parts();
+        var operands = new ArrayList<Operand>();
+        Strategy strategy = null;
+        for (int i = 0; i < keys.size() && position + i < parts.size(); i++) {
+            var field =
+                    comparison(operators.get(i), keys.get(i), values.get(i), position + i, false);
+            if (field == null
+                    || !isSorted(position + i)
+                    || parts.get(position + i).isDescending()
+                            != parts.get(position).isDescending()) {
+                break;
+            }
+            strategy = field.strategy();
+            operands.add(field.operand());
+        }
+        if (strategy == null) {
+            return null;
+        }
+        // The remaining fields decide about the rows that equal the matched fields.
+        var inclusive =
+                strategy.isLowerBound() ? Strategy.GREATER_OR_EQUAL : Strategy.LESS_OR_EQUAL;
+        return new IndexCondition.RowComparison(
+                operands.size() == keys.size() ? strategy : inclusive, operands);
+    }
+
+    /// Bounds `address << network` by the network's first and last address.
+    private List<IndexCondition> subnet(Expr.OperatorCall written, int position) {
+        var call =
+                SUBNET.contains(written.operator()) ? written : OperatorFamilies.commuted(written);
+        if (call == null
+                || !SUBNET.contains(call.operator())
+                || !isKey(call.arguments().getFirst(), position)
+                || !isKnownBeforeScan(call.arguments().getLast())) {
+            return List.of();
+        }
+        var network = call.arguments().getLast();
+        var first = inetCall("network", network);
+        var last =
+                inetCall(
+                        "set_masklen",
+                        inetCall("broadcast", network),
+                        new Expr.Const(Oids.INT4, -1, -1, 0));
+        return List.of(
+                new Comparison(
+                        Strategy.GREATER_OR_EQUAL, new Operand(first, Oids.INET, Oids.INET), false),
+                new Comparison(
+                        Strategy.LESS_OR_EQUAL, new Operand(last, Oids.INET, Oids.INET), false));
+    }
+
+    private static Expr inetCall(String name, Expr... arguments) {
+        var function =
+                BuiltInProcedures.named(name).stream()
+                        .filter(one -> one.argumentTypes().getFirst() == Oids.INET)
+                        .findFirst()
+                        .orElseThrow();
+        return new Expr.FunctionCall(
+                function.oid(), function.returnType(), -1, Expr.Form.CALL, List.of(arguments), 0);
     }
 
     /// Returns whether the value can be computed before the table is read.
     private boolean isKnownBeforeScan(Expr value) {
-        return !TableSets.overlap(level.bits(value), table) && !VolatilityCheck.isVolatile(value);
+        var table = source.table();
+        return !TableSets.overlap(table.level.bits(value), table.bit)
+                && !VolatilityCheck.isVolatile(value);
     }
 
-    private int strategy(int operator, int position) {
+    private boolean isSorted(int position) {
+        return !source.isOutdated(index.parts().get(position));
+    }
+
+    private int family(int position) {
         var part = index.parts().get(position);
-        return OperatorFamilies.strategy(
-                operator, OperatorFamilies.family(part.operatorClass(), part.type()));
+        return OperatorFamilies.family(part.operatorClass(), part.type());
     }
 
     private boolean isKey(Expr expression, int position) {
-        var key = keys.get(position);
-        return expression.equals(key)
-                || (expression instanceof Expr.Relabel label && label.argument().equals(key));
+        return Simplifier.withoutRelabel(expression)
+                .equals(Simplifier.withoutRelabel(source.expressions().get(position)));
     }
 }

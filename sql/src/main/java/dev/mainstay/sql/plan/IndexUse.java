@@ -1,32 +1,57 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The bounds of a [Plan.IndexScan] as expressions of the query. PostgreSQL's counterpart is the
 /// `indexclauses` of an `IndexPath`.
 ///
+/// @param predicate the conditions of a partial index
 /// @param exact conditions that the bounds enforce completely; all others are checked on each row
 /// @param bounding all conditions that the bounds come from
 record IndexUse(
         Relation.Index index,
-        List<Expr> equal,
-        @Nullable Expr anyOf,
-        Plan.@Nullable Bound from,
-        Plan.@Nullable Bound to,
+        List<Expr> predicate,
+        List<IndexCondition> keys,
+        List<IndexCondition> range,
         List<Clause> exact,
         List<Clause> bounding,
         boolean isBackward,
         boolean isUnique) {
-
     boolean isBounded() {
-        return !equal.isEmpty() || anyOf != null || from != null || to != null;
+        return !keys.isEmpty() || !range.isEmpty();
+    }
+
+    /// Returns how many of the first columns have a single value.
+    int fixedColumns() {
+        return (int) keys.stream().takeWhile(key -> !isAny(key)).count();
+    }
+
+    /// Returns how many columns are looked up by `= ANY`.
+    int arrays() {
+        return (int) keys.stream().filter(IndexUse::isAny).count();
+    }
+
+    /// Estimates how often the scan seeks in the index.
+    double seeks() {
+        double seeks = 1;
+        for (var key : keys) {
+            seeks *=
+                    isAny(key)
+                            ? Math.max(1, Selectivity.elements(key.expressions().getFirst()))
+                            : 1;
+        }
+        return seeks;
+    }
+
+    private static boolean isAny(IndexCondition key) {
+        return key instanceof IndexCondition.Comparison comparison && comparison.isAny();
     }
 
     IndexUse backward() {
-        return new IndexUse(index, equal, anyOf, from, to, exact, bounding, !isBackward, isUnique);
+        return new IndexUse(index, predicate, keys, range, exact, bounding, !isBackward, isUnique);
     }
 }

@@ -80,10 +80,19 @@ final class MinMaxByIndex {
                 && !query.hasWindows
                 && !query.hasSetReturning
                 && query.ctes.isEmpty()
-                && level.pushed.isEmpty()
+                && level.pushed.stream().noneMatch(condition -> condition.isTaken)
+                && !level.isVolatile
                 && query.from.size() == 1
                 && query.from.getFirst() instanceof Query.FromItem.Entry entry
-                && query.range.get(entry.entry() - 1) instanceof RangeEntry.Table;
+                && isPlain(query.range.get(entry.entry() - 1));
+    }
+
+    /// Returns whether an entry is a table, or a view or subquery that may have an index's order.
+    private static boolean isPlain(RangeEntry entry) {
+        return entry instanceof RangeEntry.Table
+                || (entry instanceof RangeEntry.Subquery source
+                        && !source.query().hasAggregates
+                        && source.query().rowMarks.isEmpty());
     }
 
     private static void collect(Expr expression, List<Expr.AggregateCall> calls) {
@@ -102,13 +111,18 @@ final class MinMaxByIndex {
                 || call.arguments().size() != 1
                 || call.filter() != null
                 || call.levelsUp() != 0
-                || !(call.arguments().getFirst() instanceof Expr.Var)) {
+                || ExprTree.contains(
+                        call,
+                        part ->
+                                part instanceof Expr.SubLink
+                                        || (part instanceof Expr.AggregateCall other
+                                                && other.levelsUp() > 0))) {
             return null;
         }
         var inner =
                 new QueryLevel(level.planning, level, ordered(call, sorting), level.scope.parent);
         var step = Planner.plan(inner);
-        return inner.isUncorrelated() && !hasSort(step.plan()) ? step : null;
+        return inner.arguments().isEmpty() && !hasSort(step.plan()) ? step : null;
     }
 
     private Query ordered(Expr.AggregateCall call, int sorting) {

@@ -57,6 +57,8 @@ sealed interface Path {
             List<Path> parts,
             boolean mayOverlap,
             List<Clause> filters,
+            List<Clause> applied,
+            long requiredOuter,
             Plan.Cost cost)
             implements Path {
         @Override
@@ -65,17 +67,7 @@ sealed interface Path {
         }
 
         @Override
-        public long requiredOuter() {
-            return 0;
-        }
-
-        @Override
         public List<Order> order() {
-            return List.of();
-        }
-
-        @Override
-        public List<Clause> applied() {
             return List.of();
         }
     }

@@ -221,20 +221,12 @@ final class PathBuilder {
                 path.table().alias(),
                 use.index(),
                 columns,
-                outside.all(use.equal()),
-                outside.optional(use.anyOf()),
-                bound(use.from(), outside),
-                bound(use.to(), outside),
+                use.keys().stream().map(key -> key.map(outside::apply)).toList(),
+                use.range().stream().map(bound -> bound.map(outside::apply)).toList(),
                 use.isBackward(),
                 use.isUnique(),
                 filter,
                 path.cost());
-    }
-
-    private static Plan.@Nullable Bound bound(Plan.@Nullable Bound bound, SlotResolver resolver) {
-        return bound == null
-                ? null
-                : new Plan.Bound(resolver.apply(bound.value()), bound.isInclusive());
     }
 
     private Plan system(Path.Scan path, Relation relation, List<Clause> conditions) {

@@ -21,6 +21,15 @@ public interface PlanContext {
         return null;
     }
 
+    /// Like [#fold], but also evaluates what depends on the time, and returns null for an error.
+    /// The result is only good for estimates.
+    default Expr.@Nullable Const estimate(Expr expression) {
+        return null;
+    }
+
+    /// Tells the session that the plan has guessed how common a value of a skewed column is.
+    default void noteSkewedColumn() {}
+
     /// Analyzes SQL from a table's descriptor: a check, a generated column, or an index's
     /// expression or predicate. In the result an [Expr.Var] of entry 1 is a column of the table.
     ///

@@ -19,6 +19,9 @@ final class PlannerState {
     /// Whether any query of the statement has a locking clause.
     boolean locksRows;
 
+    /// Whether a [ParameterizedSubquery] is being planned. Nested ones would take exponential time.
+    boolean isParameterizing;
+
     final Expansion expansion = new Expansion();
     private int parameters;
     private int stamps;

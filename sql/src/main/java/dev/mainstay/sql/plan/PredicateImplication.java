@@ -1,105 +1,210 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.plan.tree.IndexCondition.Strategy;
 import dev.mainstay.sql.query.ConditionEquality;
 import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.OperatorForm;
+import dev.mainstay.sql.type.EnumValue;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Types;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Proves by simple rules that some conditions imply another, for partial indexes. PostgreSQL's
 /// counterpart is `predtest.c`.
 final class PredicateImplication {
+    /// As in PostgreSQL, a longer array is not taken apart, because the work is quadratic.
+    private static final int ELEMENTS_MAX = 100;
 
     private PredicateImplication() {}
 
     static boolean follows(Expr condition, List<Expr> given) {
-        if (condition instanceof Expr.Bool e) {
-            if (e.kind() == Expr.BoolKind.AND) {
-                return e.arguments().stream().allMatch(part -> follows(part, given));
-            }
-            if (e.kind() == Expr.BoolKind.OR
-                    && e.arguments().stream().anyMatch(part -> follows(part, given))) {
-                return true;
-            }
+        var wanted = expanded(condition);
+        if (wanted instanceof Expr.Bool e && e.kind() == Expr.BoolKind.AND) {
+            return given.contains(condition)
+                    || e.arguments().stream().allMatch(part -> follows(part, given));
         }
-        for (var known : given) {
-            if (follows(condition, known)) {
-                return true;
-            }
+        if (wanted instanceof Expr.Bool e
+                && e.kind() == Expr.BoolKind.OR
+                && e.arguments().stream().anyMatch(part -> follows(part, given))) {
+            return true;
         }
-        return false;
+        return given.stream().anyMatch(known -> follows(condition, known));
     }
 
     private static boolean follows(Expr condition, Expr known) {
+        Interrupts.check();
         if (ConditionEquality.areEquivalent(condition, known)) {
             return true;
         }
-        if (known instanceof Expr.Bool e && e.kind() == Expr.BoolKind.OR) {
-            return e.arguments().stream().allMatch(part -> follows(condition, List.of(part)));
+        if (condition instanceof Expr.NullTest test
+                && test.isNot()
+                && !test.isRow()
+                && needs(known, test.argument())) {
+            return true;
         }
-        if (condition instanceof Expr.NullTest test && test.isNot() && !test.isRow()) {
-            return needs(known, test.argument());
+        if (expanded(known) instanceof Expr.Bool e && e.kind() != Expr.BoolKind.NOT) {
+            return e.kind() == Expr.BoolKind.AND
+                    ? follows(condition, e.arguments())
+                    : e.arguments().stream().allMatch(part -> follows(condition, List.of(part)));
         }
-        return condition instanceof Expr.OperatorCall wanted
-                && known instanceof Expr.OperatorCall have
-                && compares(wanted, have);
+        var wanted = Comparison.of(condition);
+        var have = Comparison.of(known);
+        return ConditionEquality.areEquivalent(expanded(condition), expanded(known))
+                || (wanted != null && have != null && have.implies(wanted));
+    }
+
+    /// Rewrites ANY and ALL over a constant array as OR and AND, and `x IS TRUE` as `x`. Both forms
+    /// are true for the same rows.
+    private static Expr expanded(Expr condition) {
+        if (condition instanceof Expr.BooleanTest(var argument, Boolean value, boolean isNot, _)
+                && value != null
+                && !isNot) {
+            return value ? argument : Simplifier.negated(argument);
+        }
+        if (!(condition instanceof Expr.ScalarArrayCall call)
+                || !(call.array() instanceof Expr.Const known)
+                || !(known.value() instanceof PgArray array)
+                || array.elements().length > ELEMENTS_MAX) {
+            return condition;
+        }
+        var parts = new ArrayList<Expr>();
+        for (var element : array.elements()) {
+            var operands =
+                    List.of(
+                            call.scalar(),
+                            new Expr.Const(array.elementType().oid(), -1, element, 0));
+            parts.add(
+                    new Expr.OperatorCall(
+                            OperatorForm.PLAIN,
+                            call.operator(),
+                            call.function(),
+                            Oids.BOOL,
+                            operands,
+                            0));
+        }
+        return new Expr.Bool(call.isAll() ? Expr.BoolKind.AND : Expr.BoolKind.OR, parts, 0);
     }
 
     /// Returns whether `known` cannot be true if the expression is NULL.
     private static boolean needs(Expr known, Expr expression) {
-        return switch (known) {
-            case Expr.OperatorCall call ->
-                    call.kind() == OperatorForm.PLAIN
-                            && !OperatorFamilies.of(call.operator()).isEmpty()
-                            && call.arguments().stream().anyMatch(a -> isOver(a, expression));
-            case Expr.ScalarArrayCall call -> !call.isAll() && isOver(call.scalar(), expression);
-            default -> false;
-        };
+        return known instanceof Expr.ScalarArrayCall call
+                ? !call.isAll() && isStrict(call.function(), List.of(call.scalar()), expression)
+                : isNullWith(known, expression);
     }
 
-    private static boolean isOver(Expr argument, Expr expression) {
-        return argument.equals(expression)
-                || (argument instanceof Expr.Relabel label && isOver(label.argument(), expression));
+    private static boolean isNullWith(Expr outer, Expr expression) {
+        var inner = Simplifier.withoutRelabel(outer);
+        return inner.equals(Simplifier.withoutRelabel(expression))
+                || switch (inner) {
+                    case Expr.OperatorCall call ->
+                            call.kind() == OperatorForm.PLAIN
+                                    && isStrict(call.function(), call.arguments(), expression);
+                    case Expr.FunctionCall call ->
+                            isStrict(call.function(), call.arguments(), expression);
+                    case Expr.Bool e ->
+                            e.kind() == Expr.BoolKind.NOT
+                                    && isNullWith(e.arguments().getFirst(), expression);
+                    default -> false;
+                };
     }
 
-    /// Compares two bounds on the same expression: both `x > 10` and `x = 7` imply `x > 5`.
-    private static boolean compares(Expr.OperatorCall wanted, Expr.OperatorCall have) {
-        if (wanted.kind() != OperatorForm.PLAIN
-                || have.kind() != OperatorForm.PLAIN
-                || wanted.arguments().size() != 2
-                || have.arguments().size() != 2
-                || !wanted.arguments().getFirst().equals(have.arguments().getFirst())
-                || !(wanted.arguments().getLast() instanceof Expr.Const bound)
-                || !(have.arguments().getLast() instanceof Expr.Const value)
-                || bound.type() != value.type()
-                || ExprTree.contains(wanted, VolatilityCheck::isVolatileItself)) {
-            return false;
-        }
-        var limit = bound.value();
-        var known = value.value();
-        var type = Types.of(bound.type());
-        if (limit == null || known == null || type == null) {
-            return false;
-        }
-        for (var member : OperatorFamilies.of(wanted.operator())) {
-            int own = OperatorFamilies.strategy(have.operator(), member.family());
-            if (own != 0) {
-                return holds(member.strategy(), own, type.codec().compare(known, limit));
+    private static boolean isStrict(int function, List<Expr> arguments, Expr expression) {
+        var procedure = BuiltInProcedures.of(function);
+        return procedure != null
+                && procedure.isStrict()
+                && arguments.stream().anyMatch(argument -> isNullWith(argument, expression));
+    }
+
+    /// A btree comparison of an expression with a constant or, with `isUnequal`, the negation of an
+    /// equality.
+    ///
+    /// @param type the operator's input type for the constant
+    private record Comparison(
+            Expr operand,
+            int family,
+            Strategy strategy,
+            boolean isUnequal,
+            Object value,
+            int type) {
+        static @Nullable Comparison of(Expr condition) {
+            if (!(condition instanceof Expr.OperatorCall written)
+                    || written.kind() != OperatorForm.PLAIN
+                    || written.arguments().size() != 2) {
+                return null;
             }
+            var call =
+                    written.arguments().getLast() instanceof Expr.Const
+                            ? written
+                            : OperatorFamilies.commuted(written);
+            if (call == null
+                    || !(call.arguments().getLast() instanceof Expr.Const known)
+                    || known.value() == null
+                    || VolatilityCheck.isVolatile(call)) {
+                return null;
+            }
+            var operator = BuiltInOperators.get(call.operator());
+            boolean isUnequal = operator.name().equals("<>");
+            var members = OperatorFamilies.of(isUnequal ? operator.negator() : operator.oid());
+            if (members.isEmpty()) {
+                return null;
+            }
+            var member = members.getFirst();
+            var operand = Simplifier.withoutRelabel(call.arguments().getFirst());
+            return new Comparison(
+                    operand,
+                    member.family(),
+                    Strategy.of(member.strategy()),
+                    isUnequal,
+                    known.value(),
+                    operator.right());
         }
-        return false;
-    }
 
-    /// @param order the result of comparing the known value with the wanted bound
-    private static boolean holds(int wanted, int have, int order) {
-        return switch (wanted) {
-            case OperatorFamilies.LESS ->
-                    have == OperatorFamilies.LESS ? order <= 0 : have <= 3 && order < 0;
-            case OperatorFamilies.LESS_OR_EQUAL -> have <= 3 && order <= 0;
-            case OperatorFamilies.EQUAL -> have == OperatorFamilies.EQUAL && order == 0;
-            case OperatorFamilies.GREATER_OR_EQUAL -> have >= 3 && order >= 0;
-            default -> have == OperatorFamilies.GREATER ? order >= 0 : have >= 3 && order > 0;
-        };
+        /// Both `x > 10` and `x = 7` imply `x > 5` and `x <> 3`.
+        boolean implies(Comparison wanted) {
+            var order =
+                    operand.equals(wanted.operand) && family == wanted.family
+                            ? order(wanted)
+                            : null;
+            if (order == null) {
+                return false;
+            }
+            if (isUnequal) {
+                return wanted.isUnequal && order == 0;
+            }
+            boolean mayBeEqual = wanted.strategy.isInclusive() && !wanted.isUnequal;
+            boolean isTieEnough = order == 0 && (mayBeEqual || !strategy.isInclusive());
+            boolean isAbove = strategy.isLowerBound() && (order > 0 || isTieEnough);
+            boolean isBelow = strategy.isUpperBound() && (order < 0 || isTieEnough);
+            return wanted.isUnequal
+                    ? isAbove || isBelow
+                    : (isAbove || !wanted.strategy.isLowerBound())
+                            && (isBelow || !wanted.strategy.isUpperBound());
+        }
+
+        /// Compares the two constants, or returns null if their order is not certain.
+        private @Nullable Integer order(Comparison other) {
+            if (isInteger(type) && isInteger(other.type)) {
+                return Long.compare(
+                        ((Number) value).longValue(), ((Number) other.value).longValue());
+            }
+            if (value instanceof EnumValue label && other.value instanceof EnumValue otherLabel) {
+                return label.compareTo(otherLabel);
+            }
+            var known = type == other.type ? Types.of(type) : null;
+            return known == null || known.kind() == TypeKind.PSEUDO
+                    ? null
+                    : known.codec().compare(value, other.value);
+        }
+
+        private static boolean isInteger(int type) {
+            return type == Oids.INT2 || type == Oids.INT4 || type == Oids.INT8;
+        }
     }
 }

@@ -88,7 +88,8 @@ final class Pushdown {
                             part ->
                                     part instanceof Expr.AggregateCall
                                             || part instanceof Expr.Grouping
-                                            || part instanceof Expr.SubPlan
+                                            || (part instanceof Expr.SubPlan subquery
+                                                    && !PushedCondition.isInitPlan(subquery))
                                             || VolatilityCheck.isVolatileItself(part));
             if (canMove) {
                 where.add(condition);

@@ -25,9 +25,14 @@ final class PushedCondition {
         return !ExprTree.contains(
                 condition,
                 part ->
-                        part instanceof Expr.SubPlan
+                        (part instanceof Expr.SubPlan subquery && !isInitPlan(subquery))
                                 || VolatilityCheck.isVolatileItself(part)
                                 || (part instanceof Expr.Var column && column.attribute() <= 0));
+    }
+
+    /// Returns whether the subquery has one result for all rows, which its copies share.
+    static boolean isInitPlan(Expr.SubPlan subquery) {
+        return subquery.test() == null && subquery.arguments().isEmpty();
     }
 
     static PushedCondition of(Expr condition, int entry) {

@@ -1,12 +1,15 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
+import dev.mainstay.sql.query.RowCompareKind;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Estimates the fraction of rows that conditions keep, like PostgreSQL's `clausesel.c` and with
@@ -17,8 +20,12 @@ final class Selectivity {
     private static final double DEFAULT_RANGE = 1.0 / 3;
     private static final double DEFAULT_BETWEEN = 0.005;
     private static final double DEFAULT_MATCH = 0.005;
+    private static final double NARROWEST_RANGE = 1e-4;
     private static final double UNKNOWN = 0.5;
     private static final double DEFAULT_ELEMENTS = 10;
+
+    /// The elements of a longer array are not looked up in the statistics one by one.
+    private static final int ESTIMATED_ELEMENTS_MAX = 100;
 
     private final ColumnEstimates estimates;
 
@@ -41,14 +48,41 @@ final class Selectivity {
             if (other < 0) {
                 part *= of(conditions.get(i));
             } else if (other > i) {
-                double between = of(conditions.get(i)) + of(conditions.get(other)) - 1;
-                part *=
-                        between > 0 && estimates.isKnown(conditions.get(i))
-                                ? between
-                                : DEFAULT_BETWEEN;
+                part *= between(conditions.get(i), conditions.get(other));
             }
         }
         return part;
+    }
+
+    private double between(Expr one, Expr other) {
+        var first = estimated(one);
+        var second = estimated(other);
+        if (first == null || second == null) {
+            return DEFAULT_BETWEEN;
+        }
+        // Each side has left out the NULLs.
+        double between =
+                first
+                        + second
+                        - 1
+                        + estimates.nulls(((Expr.OperatorCall) one).arguments().getFirst());
+        return Math.max(between, NARROWEST_RANGE);
+    }
+
+    /// Returns whether a condition is a range that the statistics say nothing about.
+    boolean isGuess(List<Expr> conditions) {
+        return conditions.stream().anyMatch(one -> isRange(one) && estimated(one) == null);
+    }
+
+    private static boolean isRange(Expr condition) {
+        return condition instanceof Expr.ScalarArrayCall call
+                ? OperatorFamilies.equalityFamily(call.operator()) == 0
+                : condition instanceof Expr.RowCompare || range(condition) != 0;
+    }
+
+    /// Tells the estimates about an index of the table, whose expressions have no statistics.
+    void noteIndex(IndexExpressions index) {
+        estimates.noteIndex(index);
     }
 
     /// The operand that a condition such as `a < 5` bounds, and from which side.
@@ -98,7 +132,16 @@ final class Selectivity {
                 yield e.isNot() ? 1 - nulls : nulls;
             }
             case Expr.Var e when e.type() == Oids.BOOL -> estimates.equal(e, Simplifier.TRUE);
-            case Expr.BooleanTest e -> e.isNot() ? 1 - UNKNOWN : UNKNOWN;
+            case Expr.BooleanTest e -> {
+                var value = e.value();
+                double part =
+                        value == null
+                                ? estimates.nulls(e.argument())
+                                : value ? of(e.argument()) : 1 - of(e.argument());
+                yield e.isNot() ? 1 - part : part;
+            }
+            case Expr.RowCompare e -> Objects.requireNonNullElse(estimated(e), DEFAULT_RANGE);
+            case Expr.FunctionCall e when LikePrefix.of(e) != null -> DEFAULT_MATCH;
             default -> UNKNOWN;
         };
     }
@@ -116,49 +159,97 @@ final class Selectivity {
         for (var member : OperatorFamilies.of(call.operator())) {
             return member.strategy() == OperatorFamilies.EQUAL
                     ? equal(left, right)
-                    : range(left, right, member.strategy());
+                    : Objects.requireNonNullElse(estimated(call), DEFAULT_RANGE);
         }
         return switch (BuiltInOperators.get(call.operator()).name()) {
-            case "<>" -> 1 - equal(left, right);
-            case "~~", "~~*", "~", "~*" -> DEFAULT_MATCH;
+            case "<>" -> Math.max(0, 1 - equal(left, right) - estimates.knownNulls(left));
+            case "~~", "~~*", "~", "~*", "^@" -> DEFAULT_MATCH;
             case "!~~", "!~~*", "!~", "!~*" -> 1 - DEFAULT_MATCH;
-            case "@>", "<@", "&&", "?" -> 0.01;
+            case "@>", "<@", "&&", "?", "<<", "<<=", ">>", ">>=" -> 0.01;
             default -> UNKNOWN;
         };
     }
 
     private double equal(Expr left, Expr right) {
-        if (right instanceof Expr.Const known) {
-            return estimates.equal(left, known);
+        var value = estimates.value(right, left);
+        if (value != null) {
+            return estimates.equal(left, value);
         }
-        if (left instanceof Expr.Const known) {
-            return estimates.equal(right, known);
+        value = estimates.value(left, right);
+        if (value != null) {
+            return estimates.equal(right, value);
+        }
+        if (estimates.isFixed(right) || estimates.isFixed(left)) {
+            var column = estimates.isFixed(right) ? left : right;
+            estimates.noteUnknownValue(column);
+            return (1 - estimates.knownNulls(column)) / estimates.distinct(column);
         }
         double a = estimates.distinct(left);
         double b = estimates.distinct(right);
         return 1 / Math.max(1, Math.max(a, b));
     }
 
-    private double range(Expr left, Expr right, int strategy) {
-        boolean isBelow = strategy < OperatorFamilies.EQUAL;
-        Double below = null;
-        if (right instanceof Expr.Const known) {
-            below = estimates.below(left, known);
-        } else if (left instanceof Expr.Const known) {
-            below = estimates.below(right, known);
-            isBelow = !isBelow;
+    /// Estimates `<`, `<=`, `>=` or `>` from the statistics, or returns null. Of a row comparison
+    /// only the first fields count.
+    private @Nullable Double estimated(Expr condition) {
+        return switch (condition) {
+            case Expr.OperatorCall e ->
+                    estimated(e.arguments().getFirst(), e.arguments().getLast(), range(e));
+            case Expr.RowCompare e -> {
+                boolean isLess =
+                        e.kind() == RowCompareKind.LESS || e.kind() == RowCompareKind.LESS_OR_EQUAL;
+                yield estimated(
+                        e.left().getFirst(),
+                        e.right().getFirst(),
+                        isLess
+                                ? OperatorFamilies.LESS_OR_EQUAL
+                                : OperatorFamilies.GREATER_OR_EQUAL);
+            }
+            default -> null;
+        };
+    }
+
+    private @Nullable Double estimated(Expr left, Expr right, int number) {
+        var strategy = IndexCondition.Strategy.of(number);
+        var value = estimates.value(right, left);
+        if (value != null) {
+            return estimates.range(left, value, strategy.isUpperBound(), strategy.isInclusive());
         }
-        return below == null ? DEFAULT_RANGE : isBelow ? below : 1 - below;
+        value = estimates.value(left, right);
+        return value == null
+                ? null
+                : estimates.range(right, value, strategy.isLowerBound(), strategy.isInclusive());
     }
 
     private double array(Expr.ScalarArrayCall call) {
-        double elements = elements(call.array());
-        boolean isEquality = OperatorFamilies.equalityFamily(call.operator()) != 0;
-        double one = isEquality ? 1 / estimates.distinct(call.scalar()) : DEFAULT_RANGE;
-        if (!isEquality && BuiltInOperators.get(call.operator()).name().equals("<>")) {
-            one = 1 - 1 / estimates.distinct(call.scalar());
+        if (OperatorFamilies.equalityFamily(call.operator()) != 0 && !call.isAll()) {
+            return listed(call);
         }
-        return call.isAll() ? Math.pow(one, elements) : Math.min(1, one * elements);
+        if (BuiltInOperators.get(call.operator()).name().equals("<>")) {
+            return call.isAll() ? 1 - listed(call) : 1;
+        }
+        double elements = elements(call.array());
+        return call.isAll()
+                ? Math.pow(DEFAULT_RANGE, elements)
+                : 1 - Math.pow(1 - DEFAULT_RANGE, elements);
+    }
+
+    /// Estimates the fraction of rows whose value is an element of the array.
+    private double listed(Expr.ScalarArrayCall call) {
+        if (call.array() instanceof Expr.Const known
+                && known.value() instanceof PgArray array
+                && array.elements().length <= ESTIMATED_ELEMENTS_MAX) {
+            double sum = 0;
+            for (var element : array.elements()) {
+                sum +=
+                        equal(
+                                call.scalar(),
+                                new Expr.Const(array.elementType().oid(), -1, element, 0));
+            }
+            return Math.min(1, sum);
+        }
+        estimates.noteUnknownValue(call.scalar());
+        return Math.min(1, elements(call.array()) / estimates.distinct(call.scalar()));
     }
 
     static double elements(@Nullable Expr array) {

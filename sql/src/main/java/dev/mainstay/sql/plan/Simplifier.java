@@ -213,4 +213,11 @@ final class Simplifier {
                 ? e.arguments()
                 : List.of(condition);
     }
+
+    /// Strips the casts that change only the type, as from `varchar` or a domain to `text`.
+    static Expr withoutRelabel(Expr expression) {
+        return expression instanceof Expr.Relabel label
+                ? withoutRelabel(label.argument())
+                : expression;
+    }
 }

@@ -53,7 +53,7 @@ final class SubPlanPlanner {
             if (!(part instanceof Expr.OperatorCall call)
                     || call.kind() != OperatorForm.PLAIN
                     || OperatorFamilies.equalityFamily(call.operator()) == 0
-                    || !isColumn(call.arguments().getLast())
+                    || !isCastColumn(call.arguments().getLast())
                     || ExprTree.contains(call.arguments().getFirst(), SubPlanPlanner::isColumn)) {
                 return false;
             }
@@ -63,5 +63,14 @@ final class SubPlanPlanner {
 
     private static boolean isColumn(Expr expression) {
         return expression instanceof Expr.Param p && p.isExecution() && p.number() < 0;
+    }
+
+    private static boolean isCastColumn(Expr expression) {
+        var inner = Simplifier.withoutRelabel(expression);
+        return inner instanceof Expr.FunctionCall call
+                        && call.form() == Expr.Form.IMPLICIT_CAST
+                        && call.arguments().size() == 1
+                ? isCastColumn(call.arguments().getFirst())
+                : isColumn(inner);
     }
 }

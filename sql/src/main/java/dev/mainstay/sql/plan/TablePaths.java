@@ -22,12 +22,10 @@ final class TablePaths {
     /// The limit for combining parameterizations.
     private static final int MOST_COMBINATIONS = 12;
 
-    /// Up to so many branches of an OR exclude each other by conditions, whose size is quadratic.
-    private static final int EXCLUSIVE_BRANCHES_MAX = 8;
-
-    /// Of a table's conditions, only so many ORs are tried, and only so many other conditions may
-    /// help to bound the index scan of a branch.
-    private static final int CONDITIONS_TRIED_MAX = 16;
+    /// An index scan whose selectivity is only a default is costed with this share of its rows. If
+    /// the guess is too low, the scan costs a few sequential scans; the opposite mistake has no
+    /// limit.
+    private static final double GUESSED_SHARE = 0.25;
 
     private final JoinGraph graph;
     private final Selectivity selectivity;
@@ -44,8 +42,10 @@ final class TablePaths {
         var relation = table.relation;
         if (relation == null) {
             addSubPlanPath(table, filters);
+            addParameterizedSubPlanPaths(table);
             return;
         }
+        var keys = indexes(table, relation);
         table.unfilteredRows = ColumnEstimates.rows(graph.level.planning.context, relation);
         table.rows = Math.max(1, table.unfilteredRows * selectivity.of(filters));
         if (SystemTableEstimates.isComputed(relation)) {
@@ -53,29 +53,53 @@ final class TablePaths {
             return;
         }
         table.paths.add(seqScan(table));
-        var keys = new ArrayList<IndexExpressions>();
-        for (var index : relation.indexes()) {
-            if (index.isValid() && index.method().equals("btree")) {
-                var key = IndexExpressions.of(table, relation, index);
-                if (key.isUsable(table.filters)) {
-                    keys.add(key);
-                }
-            }
-        }
-        for (var key : keys) {
+        var usable = keys.stream().filter(key -> key.isUsable(table.filters)).toList();
+        for (var key : usable) {
             addIndexPaths(table, key);
         }
-        addOrPaths(table, keys);
+        var ors = new OrPaths(this, table, keys);
+        ors.addForFilters();
         var joinClauses = movableClauses(table);
+        ors.addForImpliedFilters(joinClauses);
         for (long requiredOuter : combinations(joinClauses, table.bit)) {
-            for (var key : keys) {
+            for (var key : usable) {
                 addParameterizedPath(table, key, joinClauses, requiredOuter);
             }
+            ors.addParameterized(usableClauses(table, joinClauses, requiredOuter), requiredOuter);
         }
         PathPruning.prune(table.paths);
     }
 
-    /// Adds the only path of a subquery, function, VALUES list or CTE.
+    private List<IndexExpressions> indexes(BaseTable table, Relation relation) {
+        var keys = new ArrayList<IndexExpressions>();
+        for (var index : relation.indexes()) {
+            if (index.isValid() && index.method().equals("btree")) {
+                keys.add(IndexExpressions.of(table, relation, index));
+                selectivity.noteIndex(keys.getLast());
+            }
+        }
+        return keys;
+    }
+
+    /// Adds paths that run a subquery again for each outer row, with the join conditions pushed
+    /// into it.
+    private void addParameterizedSubPlanPaths(BaseTable table) {
+        if (!ParameterizedSubquery.isPossible(table)) {
+            return;
+        }
+        var joinClauses = movableClauses(table);
+        for (long requiredOuter : combinations(joinClauses, table.bit)) {
+            var given = usableClauses(table, joinClauses, requiredOuter);
+            var path =
+                    ParameterizedSubquery.path(
+                            table, graph.filters(table.bit), given, requiredOuter);
+            if (path != null) {
+                table.paths.add(path);
+            }
+        }
+    }
+
+    /// Adds the plain path of a subquery, function, VALUES list or CTE.
     private void addSubPlanPath(BaseTable table, List<Expr> filters) {
         var step = java.util.Objects.requireNonNull(table.subPlan);
         var input = step.plan().cost();
@@ -122,8 +146,17 @@ final class TablePaths {
     }
 
     private void addIndexPaths(BaseTable table, IndexExpressions keys) {
-        var use = new IndexMatcher(keys, table.filters).match();
-        var order = keys.order(graph, use.equal().size());
+        for (var use : new IndexMatcher(keys, table.filters).matches()) {
+            addIndexPaths(table, keys, use);
+        }
+    }
+
+    private void addIndexPaths(BaseTable table, IndexExpressions keys, IndexUse use) {
+        var order = keys.order(graph, use.fixedColumns());
+        // ORDER BY may still name a column that IS NULL or a boolean test has fixed.
+        for (int fixed = use.fixedColumns() - 1; fixed >= 0 && !isUseful(order); fixed--) {
+            order = keys.order(graph, fixed);
+        }
         boolean isUseful = SortOrders.isUseful(order, wanted);
         if (use.isBounded() || keys.index().predicate() != null || isUseful) {
             table.paths.add(indexPath(table, use, List.of(), 0, isUseful ? order : List.of()));
@@ -134,174 +167,48 @@ final class TablePaths {
         }
     }
 
-    /// Adds paths that read `a = 1 OR b = 2` by one index scan for each branch.
-    private void addOrPaths(BaseTable table, List<IndexExpressions> keys) {
-        int tried = 0;
-        for (var filter : table.filters) {
-            if (filter.expression instanceof Expr.Bool either
-                    && either.kind() == Expr.BoolKind.OR
-                    && !VolatilityCheck.isVolatile(either)
-                    && tried++ < CONDITIONS_TRIED_MAX) {
-                var others = new ArrayList<>(table.filters);
-                others.remove(filter);
-                if (either.arguments().size() <= EXCLUSIVE_BRANCHES_MAX) {
-                    exclusive(table, either.arguments(), others, keys);
-                } else {
-                    overlapping(table, either.arguments(), others, keys);
-                }
-            }
-        }
-    }
-
-    /// Adds a path in which each branch excludes the rows of the earlier branches.
-    private void exclusive(
-            BaseTable table,
-            List<Expr> branches,
-            List<Clause> others,
-            List<IndexExpressions> keys) {
-        var parts = new ArrayList<Path>();
-        var earlier = new ArrayList<Clause>();
-        for (var branch : branches) {
-            var filters = with(table, others, branch);
-            filters.addAll(earlier);
-            var part = branch(table, table.columns, filters, keys);
-            if (part == null) {
-                return;
-            }
-            parts.add(part);
-            earlier.add(filter(table, new Expr.BooleanTest(branch, true, true, 0)));
-        }
-        table.paths.add(new Path.IndexOr(table, parts, false, List.of(), sum(parts)));
-    }
-
-    /// Adds a path in which each branch produces all its rows, and duplicates are removed by row
-    /// key. Other conditions are checked once, after that, unless they are small enough to be
-    /// repeated.
-    private void overlapping(
-            BaseTable table,
-            List<Expr> branches,
-            List<Clause> others,
-            List<IndexExpressions> keys) {
-        var columns = new LinkedHashSet<>(table.columns);
-        columns.add(RowLockPlanner.key(table.entry));
-        var keyed = List.copyOf(columns);
-        var repeated =
-                others.stream().filter(TablePaths::isSmall).limit(CONDITIONS_TRIED_MAX).toList();
-        var parts = new ArrayList<Path>();
-        for (var branch : branches) {
-            var part = branch(table, keyed, with(table, repeated, branch), keys);
-            if (part == null) {
-                return;
-            }
-            parts.add(part);
-        }
-        var rest = new ArrayList<>(others);
-        rest.removeAll(repeated);
-        var found = sum(parts);
-        double each = Costs.TUPLE + Costs.of(BaseTable.expressions(rest));
-        double total = found.total() + found.rows() * each;
-        var cost = new Plan.Cost(total, total, Math.min(found.rows(), table.rows), found.width());
-        table.paths.add(new Path.IndexOr(table, parts, true, rest, cost));
-    }
-
-    /// Returns whether the condition only compares columns, constants and parameters.
-    private static boolean isSmall(Clause clause) {
-        return clause.expression instanceof Expr.OperatorCall call
-                && !VolatilityCheck.isVolatile(call)
-                && call.arguments().stream()
-                        .map(e -> e instanceof Expr.Relabel label ? label.argument() : e)
-                        .allMatch(e ->
-                                e instanceof Expr.Var
-                                        || e instanceof Expr.Const
-                                        || e instanceof Expr.Param);
-    }
-
-    private List<Clause> with(BaseTable table, List<Clause> others, Expr branch) {
-        var filters = new ArrayList<>(others);
-        Simplifier.conjuncts(branch).forEach(part -> filters.add(filter(table, part)));
-        return filters;
-    }
-
-    private Clause filter(BaseTable table, Expr condition) {
-        return new Clause(graph.level, condition, table.bit, 0, 0, null);
-    }
-
-    private static Plan.Cost sum(List<Path> parts) {
-        double total = 0;
-        double rows = 0;
-        for (var part : parts) {
-            total += part.cost().total();
-            rows += part.cost().rows();
-        }
-        var first = parts.getFirst().cost();
-        return new Plan.Cost(first.startup(), total, rows, first.width());
-    }
-
-    /// Returns the cheapest index path for a branch, or null if the branch bounds no index.
-    private @Nullable Path branch(
-            BaseTable table,
-            List<Expr> columns,
-            List<Clause> filters,
-            List<IndexExpressions> keys) {
-        var own =
-                new BaseTable(
-                        graph.level,
-                        table.entry,
-                        columns,
-                        filters,
-                        table.relation,
-                        null,
-                        List.of());
-        own.unfilteredRows = table.unfilteredRows;
-        Path best = null;
-        for (var key : keys) {
-            var use = new IndexMatcher(key, filters).match();
-            if (use.isBounded()) {
-                var path = indexPath(own, use, List.of(), 0, List.of());
-                if (best == null || path.cost().total() < best.cost().total()) {
-                    best = path;
-                }
-            }
-        }
-        return best;
+    private boolean isUseful(List<Path.Order> order) {
+        return wanted.isEmpty()
+                || SortOrders.isUseful(order, wanted)
+                || SortOrders.isUseful(SortOrders.reversed(order), wanted);
     }
 
     /// @param joinClauses join conditions that the scan enforces through its parameters
-    private Path indexPath(
+    Path indexPath(
             BaseTable table,
             IndexUse use,
             List<Clause> joinClauses,
             long requiredOuter,
             List<Path.Order> order) {
         var bounding = BaseTable.expressions(use.bounding());
-        double found =
-                use.isUnique() ? 1 : Math.max(1, table.unfilteredRows * selectivity.of(bounding));
-        var rest = new ArrayList<Expr>();
-        var exact = new HashSet<>(use.exact());
-        for (var clause : table.filters) {
-            if (!exact.contains(clause)) {
-                rest.add(clause.expression);
-            }
-        }
-        for (var clause : joinClauses) {
-            if (!exact.contains(clause)) {
-                rest.add(clause.expression);
-            }
-        }
+        var predicate = new ArrayList<>(use.predicate());
+        predicate.removeIf(part -> PredicateImplication.follows(part, bounding));
+        double entries =
+                table.unfilteredRows * selectivity.of(bounding) * selectivity.of(predicate);
+        double found = use.isUnique() ? 1 : Math.max(1, entries);
+        var rest = new ArrayList<>(table.filters);
+        rest.addAll(joinClauses);
+        rest.removeAll(new HashSet<>(use.exact()));
+        double filterCost = Costs.of(BaseTable.expressions(rest));
+        rest.removeAll(new HashSet<>(use.bounding()));
         double bytes = Costs.width(table.columns) + 32.0;
         double each =
                 use.index().holdsRows()
                         ? Costs.TUPLE + bytes / Costs.PAGE_BYTES
                         : Costs.INDEX_TUPLE + FETCH + Costs.TUPLE;
-        double seeks = use.anyOf() == null ? 1 : Selectivity.elements(use.anyOf());
-        double rows = Math.max(use.isUnique() ? 0.01 : 1, found * selectivity.of(rest));
+        boolean isGuess = !use.index().holdsRows() && selectivity.isGuess(bounding);
+        double fetched = isGuess ? Math.max(1, found * GUESSED_SHARE) : found;
+        double rows =
+                Math.max(
+                        use.isUnique() ? 0.01 : 1,
+                        found * selectivity.of(BaseTable.expressions(rest)));
         return scan(
                 table,
                 use,
                 joinClauses,
                 requiredOuter,
                 SEEK,
-                SEEK * (seeks - 1) + found * (each + Costs.of(rest)),
+                SEEK * (use.seeks() - 1) + fetched * (each + filterCost),
                 Math.min(rows, found),
                 order);
     }
@@ -358,13 +265,14 @@ final class TablePaths {
         var given = usableClauses(table, joinClauses, requiredOuter);
         var all = new ArrayList<>(table.filters);
         all.addAll(given);
-        var use = new IndexMatcher(keys, all).match();
-        long used = 0;
-        for (var clause : use.bounding()) {
-            used |= clause.referenced & ~table.bit;
-        }
-        if (used == requiredOuter) {
-            table.paths.add(indexPath(table, use, given, requiredOuter, List.of()));
+        for (var use : new IndexMatcher(keys, all).matches()) {
+            long used = 0;
+            for (var clause : use.bounding()) {
+                used |= clause.referenced & ~table.bit;
+            }
+            if (used == requiredOuter) {
+                table.paths.add(indexPath(table, use, given, requiredOuter, List.of()));
+            }
         }
     }
 

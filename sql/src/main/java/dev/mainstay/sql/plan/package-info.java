@@ -24,7 +24,8 @@
 /// - Subqueries: [SubPlanPlanner], [CtePlanner], [SetOperationPlanner], [Pushdown],
 ///   [PushedCondition], [LateralChecks], [Expansion].
 /// - Scans: [FromPlanner], [ScanPlanner], [BaseTable], [IndexExpressions], [IndexMatcher],
-///   [IndexUse], [IndexBoundValues], [LikePrefix], [SystemScanKeys].
+///   [IndexUse], [IndexBoundValues], [LikePrefix], [OrPaths], [ParameterizedSubquery],
+///   [SystemScanKeys].
 /// - Joins: [Clause], [EquivalenceClass], [EquivalenceClasses], [OuterJoin], [JoinRules],
 ///   [JoinRelation], [JoinPaths], [Path], [PathPruning], [SortOrders], [Uniqueness].
 /// - Above the joins: [GroupingPlanner], [MinMaxByIndex], [WindowPlanner], [SortPlanner].

@@ -35,8 +35,11 @@ final class EtcdKeys extends IndexKeys {
         }
     }
 
+    /// No text begins with the byte 255.
     @Override
-    void nonNullPrefix(KeyBuilder sink) {}
+    IndexRange nonNullRange() {
+        return new IndexRange(new byte[0], new byte[] {(byte) 0xFF});
+    }
 
     /// Excludes longer keys that begin with `bound`, since etcd keys have no terminator.
     @Override

@@ -23,6 +23,7 @@ public class IndexKeys {
 
     private static final int IN_KEY = 0;
     private static final int IN_VALUE = 1;
+    private static final IndexRange NON_NULL = new IndexRange(new byte[] {1}, new byte[] {2});
 
     private final Relation.Index index;
     private final int storage;
@@ -69,9 +70,9 @@ public class IndexKeys {
         }
     }
 
-    /// Writes the prefix that all non-null values of the next column share.
-    void nonNullPrefix(KeyBuilder sink) {
-        sink.int1(1);
+    /// Returns the range of a column's non-null values.
+    IndexRange nonNullRange() {
+        return NON_NULL;
     }
 
     /// Returns the exclusive end of the entries that have the column values encoded in `bound`.

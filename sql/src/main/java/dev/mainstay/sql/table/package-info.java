@@ -5,7 +5,7 @@
 ///
 /// - Storage layout: [TableLayout], [TableLayouts], [IndexKeys], [EtcdKeys], [IndexEntryBuilder],
 ///   [RowNumbers].
-/// - Scans: [TableScan], [IndexScan], [ScanProjection].
+/// - Scans: [TableScan], [IndexScan], [IndexSeeks], [IndexRange], [ScanProjection].
 /// - Row locks: [LockedRows], [RowLock], [RecheckRun], [PrefetchedRows].
 /// - Writes: [ModifiedRows], [MergedRows], [ViewRows], [ConflictAction], and below them
 ///   [TableWriter].

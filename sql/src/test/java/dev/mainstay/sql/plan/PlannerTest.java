@@ -26,7 +26,7 @@ class PlannerTest {
                 """
                 Update on customer
                   ->  Index Scan using customer_pkey on customer
-                        Index Cond: (id = '5'::bigint)
+                        Index Cond: (id = 5)
                 """);
     }
 
@@ -91,7 +91,7 @@ class PlannerTest {
                 "SELECT * FROM orders WHERE customer_id = 1 ORDER BY customer_id, id",
                 """
                 Index Scan using orders_customer_id_idx on orders
-                  Index Cond: (customer_id = '1'::bigint)
+                  Index Cond: (customer_id = 1)
                 """);
     }
 
@@ -103,9 +103,9 @@ class PlannerTest {
                 """
                 Nested Loop
                   ->  Index Scan using customer_pkey on customer c
-                        Index Cond: (id = '7'::bigint)
+                        Index Cond: (id = 7)
                   ->  Index Scan using orders_customer_id_idx on orders o
-                        Index Cond: (customer_id = '7'::bigint)
+                        Index Cond: (customer_id = 7)
                 """);
         check(
                 "SELECT * FROM customer c LEFT JOIN (SELECT customer_id, sum(total) FROM orders"
@@ -114,11 +114,11 @@ class PlannerTest {
                 Nested Loop Left Join
                   Join Filter: (orders.customer_id = c.id)
                   ->  Index Scan using customer_pkey on customer c
-                        Index Cond: (id = '5'::bigint)
+                        Index Cond: (id = 5)
                   ->  HashAggregate
                         Group Key: orders.customer_id
                         ->  Index Scan using orders_customer_id_idx on orders
-                              Index Cond: (customer_id = '5'::bigint)
+                              Index Cond: (customer_id = 5)
                 """);
     }
 
@@ -210,7 +210,7 @@ class PlannerTest {
                 """
                 Append
                   ->  Index Scan using orders_customer_id_idx on orders
-                        Index Cond: (customer_id = '5'::bigint)
+                        Index Cond: (customer_id = 5)
                   ->  Seq Scan on t
                         Filter: ((t.a)::bigint = 5)
                 """);
@@ -269,7 +269,7 @@ class PlannerTest {
                   ->  Index Scan using orders_pkey on orders
                         Index Cond: (id = 3)
                   ->  Index Scan using orders_customer_id_idx on orders
-                        Index Cond: (customer_id = '4'::bigint)
+                        Index Cond: (customer_id = 4)
                         Filter: ((orders.id = 3) IS NOT TRUE)
                 """);
         check(
@@ -289,7 +289,7 @@ class PlannerTest {
                   InitPlan 1 (returns $0)
                     ->  Limit
                           ->  Index Scan Backward using orders_pkey on orders
-                                Filter: (id IS NOT NULL)
+                                Index Cond: (id IS NOT NULL)
                 """);
     }
 

@@ -37,13 +37,15 @@ final class ArrayAndRowEvaluators {
         var elements = compiler.compile(array.elements());
         var elementType = compiler.type(array.elementType());
         boolean isNested = array.isNested();
-        return (left, right) -> {
-            @Nullable Object[] values = new @Nullable Object[elements.length];
-            for (int i = 0; i < values.length; i++) {
-                values[i] = elements[i].value(left, right);
-            }
-            return isNested ? nest(elementType, values) : PgArray.of(elementType, values);
-        };
+        Evaluator built =
+                (left, right) -> {
+                    @Nullable Object[] values = new @Nullable Object[elements.length];
+                    for (int i = 0; i < values.length; i++) {
+                        values[i] = elements[i].value(left, right);
+                    }
+                    return isNested ? nest(elementType, values) : PgArray.of(elementType, values);
+                };
+        return LazyConstant.areConstant(elements) ? new LazyConstant(built) : built;
     }
 
     /// Builds an array from arrays of equal dimensions. If all are NULL or empty the result is

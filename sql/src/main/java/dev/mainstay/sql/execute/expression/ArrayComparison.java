@@ -27,7 +27,7 @@ final class ArrayComparison implements Evaluator {
     private final boolean isStrict;
     private final @Nullable HashableEquality equality;
 
-    private @Nullable PgArray hashed;
+    private @Nullable PgArray previous;
     private @Nullable KeyTable table;
     private final @Nullable Object[] key = new @Nullable Object[1];
 
@@ -81,7 +81,7 @@ final class ArrayComparison implements Evaluator {
         if (x.content == null && isStrict) {
             return null;
         }
-        if (equality != null && elements.length >= LEAST_TO_HASH) {
+        if (equality != null && elements.length >= LEAST_TO_HASH && isRepeated(all)) {
             return lookUp(all, equality);
         }
         boolean isUnknown = false;
@@ -97,16 +97,26 @@ final class ArrayComparison implements Evaluator {
         return isUnknown ? null : isAll;
     }
 
+    /// Returns whether the previous row had the same array. A hash table does not pay for one row.
     @SuppressWarnings("ReferenceEquality")
+    private boolean isRepeated(PgArray all) {
+        if (previous == all) {
+            return true;
+        }
+        previous = all;
+        table = null;
+        return false;
+    }
+
     private @Nullable Object lookUp(PgArray all, HashableEquality by) {
         var elements = table;
-        if (elements == null || hashed != all) {
+        if (elements == null) {
             elements = new KeyTable(new HashableEquality[] {by});
             for (var element : all.elements()) {
                 key[0] = element;
                 elements.add(key);
             }
-            hashed = all;
+
             table = elements;
         }
         key[0] = x.content;

@@ -90,12 +90,7 @@ final class CallEvaluators {
                 || procedure.source().startsWith("show_config")) {
             return false;
         }
-        for (var argument : arguments) {
-            if (!(argument instanceof ConstantEvaluator || argument instanceof LazyConstant)) {
-                return false;
-            }
-        }
-        return true;
+        return LazyConstant.areConstant(arguments);
     }
 
     private static Evaluator general(Procedure procedure, CallSite call, Evaluator[] arguments) {

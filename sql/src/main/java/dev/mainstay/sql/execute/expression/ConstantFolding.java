@@ -1,5 +1,7 @@
 package dev.mainstay.sql.execute.expression;
 
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.BuiltInProcedures;
@@ -9,10 +11,14 @@ import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.type.Oids;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates constant expressions for the planner.
 public final class ConstantFolding {
+
+    private static final Set<Integer> TIMES = Set.of(Oids.DATE, Oids.TIMESTAMP, Oids.TIMESTAMPTZ);
 
     private ConstantFolding() {}
 
@@ -22,6 +28,40 @@ public final class ConstantFolding {
         if (ExprTree.contains(expression, part -> !isFixed(part, execution))) {
             return null;
         }
+        return evaluate(expression, execution);
+    }
+
+    /// Like [#fold], but also evaluates `now()` and what is computed from it, as PostgreSQL's
+    /// `estimate_expression_value` does. Returns null for a value that causes an error.
+    public static Expr.@Nullable Const estimate(Expr expression, Execution execution) {
+        if (ExprTree.contains(
+                expression, part -> !isFixed(part, execution) && !isStableTime(part))) {
+            return null;
+        }
+        try {
+            return evaluate(expression, execution);
+        } catch (SqlException e) {
+            if (e.state().code().startsWith("22") || e.state() == SqlState.FEATURE_NOT_SUPPORTED) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    private static boolean isStableTime(Expr expression) {
+        var procedure =
+                switch (expression) {
+                    case Expr.FunctionCall call when !call.returnsSet() ->
+                            BuiltInProcedures.of(call.function());
+                    case Expr.OperatorCall call -> BuiltInProcedures.of(call.function());
+                    default -> null;
+                };
+        return TIMES.contains(expression.type())
+                && (expression instanceof Expr.SqlValue
+                        || (procedure != null && procedure.volatility() == Volatility.STABLE));
+    }
+
+    private static Expr.Const evaluate(Expr expression, Execution execution) {
         var value =
                 Evaluators.compile(expression, execution).value(Evaluator.NO_ROW, Evaluator.NO_ROW);
         return new Expr.Const(expression.type(), expression.typmod(), value, expression.location());

@@ -40,9 +40,7 @@ final class ConversionEvaluators {
                             : CallEvaluators.checkHeap(
                                     input.parse(output.format(value, formats), typmod, formats));
                 };
-        return argument instanceof ConstantEvaluator || argument instanceof LazyConstant
-                ? new LazyConstant(converted)
-                : converted;
+        return LazyConstant.areConstant(argument) ? new LazyConstant(converted) : converted;
     }
 
     private static Evaluator array(Expr.CoerceArray conversion, ExpressionCompiler compiler) {
@@ -50,18 +48,23 @@ final class ConversionEvaluators {
         var cell = new PlaceholderEvaluator();
         var element = compiler.compileWith(cell, conversion.element());
         var elementType = compiler.type(compiler.baseType(conversion.type()).element());
-        return (left, right) -> {
-            if (!(argument.value(left, right) instanceof PgArray array)) {
-                return null;
-            }
-            @Nullable Object[] elements = new @Nullable Object[array.elements().length];
-            for (int i = 0; i < elements.length; i++) {
-                Interrupts.check();
-                cell.content = array.elements()[i];
-                elements[i] = element.value(left, right);
-            }
-            return new PgArray(elementType, array.lengths(), array.lowerBounds(), elements);
-        };
+        Evaluator converted =
+                (left, right) -> {
+                    if (!(argument.value(left, right) instanceof PgArray array)) {
+                        return null;
+                    }
+                    @Nullable Object[] elements = new @Nullable Object[array.elements().length];
+                    for (int i = 0; i < elements.length; i++) {
+                        Interrupts.check();
+                        cell.content = array.elements()[i];
+                        elements[i] = element.value(left, right);
+                    }
+                    return new PgArray(elementType, array.lengths(), array.lowerBounds(), elements);
+                };
+        // Between two evaluations in a routine, the time zone of a cast may change.
+        boolean isFixed =
+                LazyConstant.areConstant(argument) && !compiler.execution.areArgumentsVariable();
+        return isFixed ? new LazyConstant(converted) : converted;
     }
 
     private static Evaluator nextValue(Expr.NextValue next, ExpressionCompiler compiler) {

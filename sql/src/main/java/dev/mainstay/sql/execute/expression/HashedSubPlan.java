@@ -17,7 +17,8 @@ final class HashedSubPlan implements Evaluator {
     private final SubPlanRows rows;
     private final StatementMemory memory;
     private final Evaluator[] keys;
-    private final int[] columns;
+    private final PlaceholderEvaluator subqueryRow = new PlaceholderEvaluator();
+    private final Evaluator[] columns;
     private final KeyTable table;
 
     /// The rows that contain a NULL, which can make the result NULL.
@@ -31,20 +32,20 @@ final class HashedSubPlan implements Evaluator {
         rows = new SubPlanRows(subPlan, compiler);
         memory = compiler.execution.memory();
         keys = new Evaluator[count];
-        columns = new int[count];
+        columns = new Evaluator[count];
         var equalities = new HashableEquality[count];
         key = new @Nullable Object[count];
         for (int i = 0; i < count; i++) {
             keys[i] = compiler.compile(pairs.get(i).value());
-            columns[i] = pairs.get(i).column();
+            columns[i] = compiler.compileTest(subqueryRow, pairs.get(i).column());
             equalities[i] = pairs.get(i).equality();
         }
         table = new KeyTable(equalities);
         withNulls = new KeyTable(equalities);
     }
 
-    /// `value = column` of the subquery.
-    private record Pair(Expr value, int column, HashableEquality equality) {}
+    /// `value = column`, where `column` is a column of the subquery or a cast of one.
+    private record Pair(Expr value, Expr column, HashableEquality equality) {}
 
     static Evaluator compile(Expr.SubPlan subPlan, ExpressionCompiler compiler) {
         var pairs = new ArrayList<Pair>();
@@ -66,25 +67,13 @@ final class HashedSubPlan implements Evaluator {
             }
             case Expr.OperatorCall call
                     when call.kind() == OperatorForm.PLAIN
-                            && BuiltInOperators.get(call.operator()).canHash() -> {
-                int column = column(call.arguments().get(1));
-                yield column >= 0
-                        && pairs.add(
-                                new Pair(
-                                        call.arguments().get(0),
-                                        column,
-                                        HashableEquality.of(call.operator())));
-            }
+                            && BuiltInOperators.get(call.operator()).canHash() ->
+                    pairs.add(
+                            new Pair(
+                                    call.arguments().get(0),
+                                    call.arguments().get(1),
+                                    HashableEquality.of(call.operator())));
             case null, default -> false;
-        };
-    }
-
-    /// Returns the subquery's column that the expression is, or -1.
-    private static int column(Expr expression) {
-        return switch (expression) {
-            case Expr.Param p when p.isExecution() && p.number() < 0 -> -1 - p.number();
-            case Expr.Relabel relabel -> column(relabel.argument());
-            default -> -1;
         };
     }
 
@@ -117,8 +106,9 @@ final class HashedSubPlan implements Evaluator {
         @Nullable Object[] values = new @Nullable Object[columns.length];
         for (var row = found.next(); row != null; row = found.next()) {
             boolean hasNull = false;
+            subqueryRow.content = row;
             for (int i = 0; i < columns.length; i++) {
-                values[i] = row[columns[i]];
+                values[i] = columns[i].value(Evaluator.NO_ROW, Evaluator.NO_ROW);
                 hasNull |= values[i] == null;
             }
             (hasNull ? withNulls : table).add(values);

@@ -23,4 +23,13 @@ final class LazyConstant implements Evaluator {
         }
         return content;
     }
+
+    static boolean areConstant(Evaluator... evaluators) {
+        for (var evaluator : evaluators) {
+            if (!(evaluator instanceof ConstantEvaluator || evaluator instanceof LazyConstant)) {
+                return false;
+            }
+        }
+        return true;
+    }
 }

@@ -1,7 +1,10 @@
 package dev.mainstay.sql.plan.explain;
 
+import dev.mainstay.sql.plan.LikePrefix;
+import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,23 +24,11 @@ final class IndexConditions {
     /// Returns the condition, or null if the whole index is read.
     @Nullable String text() {
         int place = 0;
-        for (var value : plan.equal()) {
-            add(place++, "=", value);
+        for (var key : plan.keys()) {
+            add(place++, key);
         }
-        if (plan.anyOf() != null) {
-            parts.add("(%s = ANY (%s))".formatted(key(place++), values.of(plan.anyOf())));
-        }
-        var from = plan.from();
-        var to = plan.to();
-        if (from != null && from.equals(to)) {
-            add(place, "=", from.value());
-        } else {
-            if (from != null) {
-                add(place, from.isInclusive() ? ">=" : ">", from.value());
-            }
-            if (to != null) {
-                add(place, to.isInclusive() ? "<=" : "<", to.value());
-            }
+        for (var bound : plan.range()) {
+            add(place, bound);
         }
         return parts.isEmpty() ? null : all(parts);
     }
@@ -46,8 +37,47 @@ final class IndexConditions {
         return parts.size() == 1 ? parts.getFirst() : "(" + String.join(" AND ", parts) + ")";
     }
 
-    private void add(int place, String operator, Expr value) {
-        parts.add("(%s %s %s)".formatted(key(place), operator, values.of(written(value))));
+    private void add(int place, IndexCondition condition) {
+        switch (condition) {
+            case IndexCondition.Comparison c -> {
+                var value = values.of(c.operand().value());
+                add(key(place), c.strategy().symbol, c.isAny() ? "ANY (" + value + ")" : value);
+            }
+            case IndexCondition.RowComparison c -> {
+                var keys = new ArrayList<String>();
+                var fields = new ArrayList<String>();
+                for (var field : c.expressions()) {
+                    keys.add(key(place + keys.size()));
+                    fields.add(values.of(field));
+                }
+                add(row(keys), c.strategy().symbol, row(fields));
+            }
+            case IndexCondition.NullTest c ->
+                    add(key(place), "IS", c.isNot() ? "NOT NULL" : "NULL");
+            case IndexCondition.Prefix c -> addPrefix(key(place), c);
+        }
+    }
+
+    private void addPrefix(String key, IndexCondition.Prefix condition) {
+        if (!(condition.pattern() instanceof Expr.Const known
+                && known.value() instanceof String pattern)) {
+            add(key, "^@", "prefix of " + values.of(condition.pattern()));
+            return;
+        }
+        var prefix = LikePrefix.prefix(condition, pattern);
+        add(key, ">=", values.of(new Expr.Const(Oids.TEXT, -1, prefix, 0)));
+        var end = LikePrefix.upperBound(prefix);
+        if (end != null) {
+            add(key, "<", values.of(new Expr.Const(Oids.TEXT, -1, end, 0)));
+        }
+    }
+
+    private static String row(List<String> fields) {
+        return fields.size() == 1 ? fields.getFirst() : "ROW(" + String.join(", ", fields) + ")";
+    }
+
+    private void add(String key, String operator, String value) {
+        parts.add("(%s %s %s)".formatted(key, operator, value));
     }
 
     private String key(int place) {
@@ -55,17 +85,5 @@ final class IndexConditions {
         return part.column() > 0
                 ? ExplainColumns.quoted(plan.table().column(part.column()).name())
                 : String.valueOf(part.expression());
-    }
-
-    /// Strips the conversion to the column's type that the planner added.
-    private static Expr written(Expr value) {
-        if (value instanceof Expr.Case choice && choice.whens().size() == 1) {
-            return written(choice.whens().getFirst().result());
-        }
-        return value instanceof Expr.FunctionCall call
-                        && call.form() == Expr.Form.IMPLICIT_CAST
-                        && call.arguments().size() == 1
-                ? call.arguments().getFirst()
-                : value;
     }
 }

@@ -46,9 +46,9 @@ public sealed interface Plan {
     /// Reads a table in the order of one index. The bounds may use only parameters and constants,
     /// and a bound that evaluates to NULL finds nothing.
     ///
-    /// @param equal the values of the first index columns
-    /// @param anyOf an array of values for the next column; each is looked up once, in index order
-    /// @param from with `to`, bounds the column after those
+    /// @param keys an `=`, `= ANY` or IS NULL for each of the first index columns; each combination
+    ///   of their values is looked up once, in index order
+    /// @param range conditions on the column after `keys`
     /// @param isUniqueMatch whether at most one row can match
     /// @param filter reads the output row
     record IndexScan(
@@ -56,10 +56,8 @@ public sealed interface Plan {
             String alias,
             Relation.Index index,
             int[] columns,
-            List<Expr> equal,
-            @Nullable Expr anyOf,
-            @Nullable Bound from,
-            @Nullable Bound to,
+            List<IndexCondition> keys,
+            List<IndexCondition> range,
             boolean isBackward,
             boolean isUniqueMatch,
             @Nullable Expr filter,
@@ -70,8 +68,6 @@ public sealed interface Plan {
             return columns.length;
         }
     }
-
-    record Bound(Expr value, boolean isInclusive) {}
 
     /// Reads a computed relation of `pg_catalog`.
     ///

@@ -103,13 +103,8 @@ public final class PlanTree {
     }
 
     private static void index(Plan.IndexScan scan, Consumer<Expr> to) {
-        scan.equal().forEach(to);
-        visit(scan.anyOf(), to);
-        for (var bound : new Plan.@Nullable Bound[] {scan.from(), scan.to()}) {
-            if (bound != null) {
-                to.accept(bound.value());
-            }
-        }
+        scan.keys().forEach(key -> key.expressions().forEach(to));
+        scan.range().forEach(bound -> bound.expressions().forEach(to));
         visit(scan.filter(), to);
     }
 

@@ -1,5 +1,5 @@
 /// The output of the planner and the input of the executor: a [Plan] is an immutable tree of steps.
-/// [PlanTree] walks it.
+/// [PlanTree] walks it. An [IndexCondition] bounds an index scan.
 @NullMarked
 package dev.mainstay.sql.plan.tree;
 

@@ -1,0 +1,229 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Creates the paths that read `a = 1 OR b = 2` by one index scan for each branch. PostgreSQL's
+/// counterparts are `generate_bitmap_or_paths` and `orclauses.c`.
+final class OrPaths {
+    /// Up to so many branches of an OR exclude each other by conditions, whose size is quadratic.
+    private static final int EXCLUSIVE_BRANCHES_MAX = 8;
+
+    /// Of a table's conditions, only so many ORs are tried, and only so many other conditions may
+    /// help to bound the index scan of a branch.
+    private static final int CONDITIONS_TRIED_MAX = 16;
+
+    private final TablePaths paths;
+    private final BaseTable table;
+    private final List<IndexExpressions> indexes;
+
+    /// @param indexes all indexes, since a single branch may imply the predicate of a partial one
+    OrPaths(TablePaths paths, BaseTable table, List<IndexExpressions> indexes) {
+        this.paths = paths;
+        this.table = table;
+        this.indexes = indexes;
+    }
+
+    void addForFilters() {
+        for (var either : ors(table.filters)) {
+            add(path(either, table.filters));
+        }
+    }
+
+    /// Adds paths for an OR in a join condition, such as `a.x = b.x OR a.y = b.y`.
+    ///
+    /// @param given the join conditions that the scan enforces through its parameters
+    void addParameterized(List<Clause> given, long requiredOuter) {
+        var all = new ArrayList<>(table.filters);
+        all.addAll(given);
+        for (var either : ors(given)) {
+            var path = (either.referenced & ~table.bit) == requiredOuter ? path(either, all) : null;
+            if (path != null) {
+                add(
+                        new Path.IndexOr(
+                                table,
+                                path.parts(),
+                                path.mayOverlap(),
+                                path.filters(),
+                                given,
+                                requiredOuter,
+                                path.cost()));
+            }
+        }
+    }
+
+    /// Adds paths for what an OR in a join condition says about this table alone: `(a.x = 1 AND b.y
+    /// = 2) OR (a.x = 3 AND b.y = 4)` implies `a.x = 1 OR a.x = 3`. The join still checks the whole
+    /// OR.
+    void addForImpliedFilters(List<Clause> joinClauses) {
+        for (var either : ors(joinClauses)) {
+            var implied = implied(either.expression);
+            if (isOr(implied)) {
+                add(path(filter(implied), table.filters));
+            }
+        }
+    }
+
+    private Expr implied(Expr condition) {
+        if (condition instanceof Expr.Bool e && e.kind() != Expr.BoolKind.NOT) {
+            var parts = ExprTree.map(e.arguments(), this::implied);
+            return isOr(e) ? Simplifier.disjunction(parts) : Simplifier.conjunction(parts);
+        }
+        boolean isOwn =
+                table.level.bits(condition) == table.bit
+                        && !ExprTree.contains(condition, part -> part instanceof Expr.SubPlan);
+        return isOwn ? condition : Simplifier.TRUE;
+    }
+
+    private void add(@Nullable Path path) {
+        if (path != null) {
+            table.paths.add(path);
+        }
+    }
+
+    private static boolean isOr(Expr condition) {
+        return condition instanceof Expr.Bool e && e.kind() == Expr.BoolKind.OR;
+    }
+
+    private static List<Clause> ors(List<Clause> clauses) {
+        return clauses.stream()
+                .filter(clause ->
+                        isOr(clause.expression) && !VolatilityCheck.isVolatile(clause.expression))
+                .limit(CONDITIONS_TRIED_MAX)
+                .toList();
+    }
+
+    private static List<Expr> branches(Clause either) {
+        return ((Expr.Bool) either.expression).arguments();
+    }
+
+    private Path.@Nullable IndexOr path(Clause either, List<Clause> all) {
+        var others = new ArrayList<>(all);
+        others.remove(either);
+        return branches(either).size() <= EXCLUSIVE_BRANCHES_MAX
+                ? exclusive(branches(either), others, table.columns)
+                : overlapping(branches(either), others);
+    }
+
+    /// Returns a path in which each branch excludes the rows of the earlier branches.
+    private Path.@Nullable IndexOr exclusive(
+            List<Expr> branches, List<Clause> others, List<Expr> columns) {
+        var parts = new ArrayList<Path>();
+        var conditions = new ArrayList<>(others);
+        for (var branch : branches) {
+            var part = branch(branch, conditions, columns);
+            if (part == null) {
+                return null;
+            }
+            parts.add(part);
+            conditions.add(filter(new Expr.BooleanTest(branch, true, true, 0)));
+        }
+        return new Path.IndexOr(table, parts, false, List.of(), List.of(), 0, sum(parts));
+    }
+
+    /// Returns a path in which each branch produces all its rows, and duplicates are removed by row
+    /// key. Other conditions are checked once, after that, unless they are small enough to be
+    /// repeated.
+    private Path.@Nullable IndexOr overlapping(List<Expr> branches, List<Clause> others) {
+        var columns = new LinkedHashSet<>(table.columns);
+        columns.add(RowLockPlanner.key(table.entry));
+        var keyed = List.copyOf(columns);
+        var repeated =
+                others.stream().filter(OrPaths::isSmall).limit(CONDITIONS_TRIED_MAX).toList();
+        var parts = new ArrayList<Path>();
+        for (var branch : branches) {
+            var part = branch(branch, repeated, keyed);
+            if (part == null) {
+                return null;
+            }
+            parts.add(part);
+        }
+        var rest = new ArrayList<>(others);
+        rest.removeAll(repeated);
+        var found = sum(parts);
+        double each = Costs.TUPLE + Costs.of(BaseTable.expressions(rest));
+        double total = found.total() + found.rows() * each;
+        var cost = new Plan.Cost(total, total, found.rows(), found.width());
+        return new Path.IndexOr(table, parts, true, rest, List.of(), 0, cost);
+    }
+
+    /// Returns whether the condition only compares or tests columns, constants and parameters.
+    private static boolean isSmall(Clause clause) {
+        return switch (clause.expression) {
+            case Expr.OperatorCall call ->
+                    !VolatilityCheck.isVolatile(call)
+                            && call.arguments().stream().allMatch(OrPaths::isLeaf);
+            case Expr.NullTest test -> isLeaf(test.argument());
+            default -> isLeaf(clause.expression);
+        };
+    }
+
+    private static boolean isLeaf(Expr expression) {
+        var inner = Simplifier.withoutRelabel(expression);
+        return inner instanceof Expr.Var
+                || inner instanceof Expr.Const
+                || inner instanceof Expr.Param;
+    }
+
+    private Clause filter(Expr condition) {
+        return new Clause(table.level, condition, table.bit, 0, 0, null);
+    }
+
+    private Plan.Cost sum(List<Path> parts) {
+        double total = 0;
+        double rows = 0;
+        for (var part : parts) {
+            total += part.cost().total();
+            rows += part.cost().rows();
+        }
+        var first = parts.getFirst().cost();
+        return new Plan.Cost(first.startup(), total, Math.min(rows, table.rows), first.width());
+    }
+
+    /// Returns the cheapest path for a branch, or null if the branch bounds no index.
+    private @Nullable Path branch(Expr branch, List<Clause> others, List<Expr> columns) {
+        var conditions = Simplifier.conjuncts(branch).stream().map(this::filter).toList();
+        var filters = new ArrayList<>(others);
+        filters.addAll(conditions);
+        var own =
+                new BaseTable(
+                        table.level,
+                        table.entry,
+                        columns,
+                        filters,
+                        table.relation,
+                        null,
+                        List.of());
+        own.unfilteredRows = table.unfilteredRows;
+        var found = new ArrayList<Path>();
+        for (var index : indexes) {
+            if (index.isUsable(filters)) {
+                for (var use : new IndexMatcher(index, filters).matches()) {
+                    if (use.isBounded() || index.predicate() != null) {
+                        found.add(paths.indexPath(own, use, List.of(), 0, List.of()));
+                    }
+                }
+            }
+        }
+        for (var either : ors(conditions)) {
+            var rest = new ArrayList<>(filters);
+            rest.remove(either);
+            var nested =
+                    branches(either).size() <= EXCLUSIVE_BRANCHES_MAX
+                            ? exclusive(branches(either), rest, columns)
+                            : null;
+            if (nested != null) {
+                found.add(nested);
+            }
+        }
+        return found.stream()
+                .min(Comparator.comparingDouble(path -> path.cost().total()))
+                .orElse(null);
+    }
+}

@@ -1,0 +1,92 @@
+package dev.mainstay.sql.plan.tree;
+
+import dev.mainstay.sql.query.Expr;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/// A condition on an index column, which a scan turns into a range of keys. Its values use only
+/// parameters and constants, and are computed when the scan starts. PostgreSQL's `ScanKey`.
+public sealed interface IndexCondition {
+    /// The btree comparisons, in the order of PostgreSQL's strategy numbers.
+    enum Strategy {
+        LESS("<"),
+        LESS_OR_EQUAL("<="),
+        EQUAL("="),
+        GREATER_OR_EQUAL(">="),
+        GREATER(">");
+
+        public final String symbol;
+
+        Strategy(String symbol) {
+            this.symbol = symbol;
+        }
+
+        public static Strategy of(int number) {
+            return values()[number - 1];
+        }
+
+        public boolean isLowerBound() {
+            return compareTo(EQUAL) >= 0;
+        }
+
+        public boolean isUpperBound() {
+            return compareTo(EQUAL) <= 0;
+        }
+
+        public boolean isInclusive() {
+            return this != LESS && this != GREATER;
+        }
+    }
+
+    /// A value that is compared with a column. The two types are base types of one operator family.
+    ///
+    /// @param type the type of the value or, if the value is the array of ANY, of its elements
+    record Operand(Expr value, int type, int columnType) {
+        Operand map(UnaryOperator<Expr> by) {
+            return new Operand(by.apply(value), type, columnType);
+        }
+    }
+
+    /// `column < value` or, with `isAny`, `column < ANY (value)`.
+    record Comparison(Strategy strategy, Operand operand, boolean isAny)
+            implements IndexCondition {}
+
+    /// `(a, b) > (1, 2)` on adjacent columns that have the same direction.
+    record RowComparison(Strategy strategy, List<Operand> operands) implements IndexCondition {}
+
+    record NullTest(boolean isNot) implements IndexCondition {}
+
+    /// The column begins with the fixed prefix of a pattern.
+    ///
+    /// @param isPadded whether the column is a `char(n)`, whose keys lack trailing blanks
+    record Prefix(PatternSyntax syntax, Expr pattern, boolean isPadded) implements IndexCondition {}
+
+    enum PatternSyntax {
+        LIKE,
+        ILIKE,
+        REGEX,
+        CASELESS_REGEX,
+        STARTS_WITH
+    }
+
+    /// Returns the expressions that the scan evaluates.
+    default List<Expr> expressions() {
+        return switch (this) {
+            case Comparison c -> List.of(c.operand().value());
+            case RowComparison c -> c.operands().stream().map(Operand::value).toList();
+            case NullTest _ -> List.of();
+            case Prefix c -> List.of(c.pattern());
+        };
+    }
+
+    default IndexCondition map(UnaryOperator<Expr> by) {
+        return switch (this) {
+            case Comparison c -> new Comparison(c.strategy(), c.operand().map(by), c.isAny());
+            case RowComparison c ->
+                    new RowComparison(
+                            c.strategy(), c.operands().stream().map(one -> one.map(by)).toList());
+            case NullTest _ -> this;
+            case Prefix c -> new Prefix(c.syntax(), by.apply(c.pattern()), c.isPadded());
+        };
+    }
+}
