@@ -67,10 +67,9 @@ final class SubPlanPlanner {
 
     private static boolean isCastColumn(Expr expression) {
         var inner = Simplifier.withoutRelabel(expression);
-        return inner instanceof Expr.FunctionCall call
-                        && call.form() == Expr.Form.IMPLICIT_CAST
-                        && call.arguments().size() == 1
-                ? isCastColumn(call.arguments().getFirst())
-                : isColumn(inner);
+        if (inner instanceof Expr.FunctionCall call && call.form() == Expr.Form.IMPLICIT_CAST) {
+            return call.arguments().size() == 1 && isCastColumn(call.arguments().getFirst());
+        }
+        return isColumn(inner);
     }
 }
