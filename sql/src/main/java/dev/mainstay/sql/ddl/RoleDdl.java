@@ -380,7 +380,8 @@ final class RoleDdl {
             case RESET, DEFAULT -> values.remove(key);
             case VALUE -> {
                 var value = DatabaseDdl.value(set);
-                SettingRules.check(String.valueOf(name), value);
+                SettingRules.check(
+                        String.valueOf(name), value, text -> ddl.warn(SqlState.WARNING, text));
                 values.put(key, value);
             }
             case CURRENT ->

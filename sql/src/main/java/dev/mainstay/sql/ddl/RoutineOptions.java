@@ -114,7 +114,7 @@ final class RoutineOptions {
             case RESET, DEFAULT -> draft.settings.remove(name);
             case VALUE -> {
                 var value = DatabaseDdl.value(setting);
-                SettingRules.check(name, value);
+                SettingRules.check(name, value, text -> ddl.warn(SqlState.WARNING, text));
                 draft.settings.put(name, value);
             }
             case CURRENT ->

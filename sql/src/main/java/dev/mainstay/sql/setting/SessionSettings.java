@@ -158,21 +158,12 @@ public final class SessionSettings {
             return;
         }
         var read = SettingValueParser.read(setting, name, value);
-        var checked = supported(setting, SettingChecks.check(setting, name, read, get(key)));
+        var valid = SettingChecks.check(setting, name, read, get(key));
+        var checked = SettingEffects.supportedValue(setting.name(), valid, session::warn);
         var kept = session.accept(setting, checked, isLocal);
         if (kept != null) {
             put(key, kept, isLocal);
         }
-    }
-
-    private String supported(Setting setting, String value) {
-        var fixed = SettingEffects.fixedValue(setting.name());
-        if (fixed != null && !fixed.equalsIgnoreCase(value.replace("\"", ""))) {
-            session.warn(
-                    "parameter \"%s\" stays \"%s\": \"%s\" is not supported"
-                            .formatted(setting.name(), fixed, value));
-        }
-        return fixed == null ? value : fixed;
     }
 
     private void reset(Setting setting, boolean isLocal) {
@@ -259,9 +250,10 @@ public final class SessionSettings {
             var read = SettingValueParser.read(setting, name, value);
             defaults.put(
                     SettingList.key(name),
-                    supported(
-                            setting,
-                            SettingChecks.check(setting, name, read, get(setting.name()))));
+                    SettingEffects.supportedValue(
+                            setting.name(),
+                            SettingChecks.check(setting, name, read, get(setting.name())),
+                            session::warn));
         }
         changed();
     }

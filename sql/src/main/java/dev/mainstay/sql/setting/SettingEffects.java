@@ -2,6 +2,7 @@ package dev.mainstay.sql.setting;
 
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Records which of PostgreSQL's settings have an effect in Mainstay. A setting that a session can
@@ -69,6 +70,18 @@ final class SettingEffects {
     /// Returns the only value that the setting can have, or null if it is not fixed.
     static @Nullable String fixedValue(String name) {
         return FIXED.get(name);
+    }
+
+    /// Returns the value that the setting takes when it is given `value`, and warns if a fixed
+    /// setting keeps another one.
+    static String supportedValue(String name, String value, Consumer<String> warn) {
+        var fixed = FIXED.get(name);
+        if (fixed != null && !fixed.equalsIgnoreCase(value.replace("\"", ""))) {
+            warn.accept(
+                    "parameter \"%s\" stays \"%s\": \"%s\" is not supported"
+                            .formatted(name, fixed, value));
+        }
+        return fixed == null ? value : fixed;
     }
 
     /// Returns the text that replaces PostgreSQL's in `pg_settings.extra_desc`, or null.

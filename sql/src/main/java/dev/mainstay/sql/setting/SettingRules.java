@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.ValueLimit;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// The rules for settings that need no session: which names and values are valid, and who may set
 /// them. DDL uses them for the settings of roles and functions.
@@ -35,14 +36,16 @@ public final class SettingRules {
                         setting, name, systemValues.getOrDefault(name, setting.initial())));
     }
 
-    /// Validates a value without setting it. Throws 22023 if it is invalid for the setting.
-    public static void check(String name, String value) {
+    /// Validates a value without setting it. Throws 22023 if it is invalid for the setting, and
+    /// warns if the setting would not take it.
+    public static void check(String name, String value, Consumer<String> warn) {
         var setting = SettingList.find(name);
         if (setting == null) {
             checkCustom(name);
         } else {
             var read = SettingValueParser.read(setting, name, value);
-            SettingChecks.check(setting, name, read, setting.initial());
+            var valid = SettingChecks.check(setting, name, read, setting.initial());
+            SettingEffects.supportedValue(setting.name(), valid, warn);
         }
     }
 
