@@ -35,7 +35,10 @@ final class Digests {
                 view.position().revision(),
                 false,
                 (key, version) -> {
-                    sums[Keyspace.isKv(key) ? 0 : 1] += Hash64.of(key, version);
+                    // Ingested rows may be visible a moment before the batch of their revision.
+                    if (version.modRevision() <= view.position().revision()) {
+                        sums[Keyspace.isKv(key) ? 0 : 1] += Hash64.of(key, version);
+                    }
                     return true;
                 });
         for (var lease : view.leases()) {

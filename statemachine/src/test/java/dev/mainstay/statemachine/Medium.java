@@ -49,7 +49,8 @@ interface Medium {
 
             private int generation;
             private Path now = directory.resolve("db");
-            private RocksByteStore bytes = RocksByteStore.open(now, RocksSettings.DEFAULT);
+            private RocksByteStore bytes =
+                    RocksByteStore.open(now, RocksSettings.DEFAULT).ingestingEverything();
 
             @Override
             public ByteStore bytes() {
@@ -62,14 +63,14 @@ interface Medium {
                 copy(now, copy);
                 bytes.close();
                 now = copy;
-                bytes = RocksByteStore.open(now, RocksSettings.DEFAULT);
+                bytes = RocksByteStore.open(now, RocksSettings.DEFAULT).ingestingEverything();
             }
 
             @Override
             public void restore(Path checkpoint) {
                 bytes.close();
                 now = checkpoint;
-                bytes = RocksByteStore.open(now, RocksSettings.DEFAULT);
+                bytes = RocksByteStore.open(now, RocksSettings.DEFAULT).ingestingEverything();
             }
         };
     }

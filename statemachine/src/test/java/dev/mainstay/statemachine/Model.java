@@ -6,6 +6,7 @@ import dev.mainstay.statemachine.command.Command.Compact;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.ExpireLease;
 import dev.mainstay.statemachine.command.Command.GrantLease;
+import dev.mainstay.statemachine.command.Command.Ingest;
 import dev.mainstay.statemachine.command.Command.KvTxn;
 import dev.mainstay.statemachine.command.Command.NodeStart;
 import dev.mainstay.statemachine.command.Command.Purge;
@@ -26,6 +27,7 @@ import dev.mainstay.statemachine.feed.Change;
 import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.Version;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,6 +51,10 @@ final class Model {
     private final TreeMap<Long, Long> megabytes = new TreeMap<>();
     TreeMap<Key, Version> now = new TreeMap<>();
     List<Change> changes = new ArrayList<>();
+
+    /// Ingested rows count as changes only for the later commands of their own entry.
+    private final Map<Key, Long> loadedInEntry = new HashMap<>();
+
     long historyFloor;
     long kvFloor;
     private long outcomeFloor;
@@ -67,7 +73,7 @@ final class Model {
 
     CommandResult apply(Command command, int bytes, long term) {
         long before = lsn;
-        lsn += bytes;
+        lsn += command instanceof Ingest ingest ? bytes - ingest.rows().bytes() : bytes;
         var result = decide(command, term);
         for (long m = (before >> 20) + 1L; m <= lsn >> 20; m++) {
             megabytes.put(m, revision());
@@ -78,6 +84,7 @@ final class Model {
 
     /// Outcomes are as old as their entry.
     void endEntry() {
+        loadedInEntry.clear();
         outcomes.keySet().forEach(id -> ages.putIfAbsent(id, revision()));
     }
 
@@ -100,6 +107,7 @@ final class Model {
     private Verdict carryOut(Command command, long term, List<KvAnswer> answers) {
         return switch (command) {
             case Commit commit -> commit(commit);
+            case Ingest ingest -> ingest(ingest);
             case KvTxn txn -> new ModelTxn(this).run(txn, answers);
             case GrantLease grant -> {
                 if (leases.containsKey(grant.lease())) {
@@ -136,6 +144,24 @@ final class Model {
             case NodeStart _ -> new Verdict.Started(++incarnations, revision());
             case Stage _, Unstage _, Purge _ -> done();
         };
+    }
+
+    private Verdict ingest(Ingest ingest) {
+        var marker = now.get(ingest.marker());
+        if (marker == null) {
+            return new Verdict.Conflict(ingest.marker(), revision());
+        }
+        if (ingest.rows().range().contains(ingest.marker())) {
+            return failed(Failure.DUPLICATE_KEY);
+        }
+        put(ingest.marker(), marker.value(), 0);
+        ingest.rows()
+                .forEach((key, value) -> {
+                    if (put(Key.wrap(key), value, 0) == null) {
+                        loadedInEntry.put(changes.removeLast().key(), revision() + 1);
+                    }
+                });
+        return finish(true);
     }
 
     private Verdict setting(PutSetting put) {
@@ -201,6 +227,11 @@ final class Model {
                 }
             }
         }
+        loadedInEntry.forEach((key, revision) -> {
+            if (revision > after && range.contains(key)) {
+                last.merge(key, revision, Math::max);
+            }
+        });
         return last;
     }
 
@@ -223,12 +254,14 @@ final class Model {
         var old = now.get(key);
         long next = revision() + 1;
         var version =
-                new Version(
-                        next,
-                        old == null ? next : old.createRevision(),
-                        old == null ? 1 : old.version() + 1,
-                        lease,
-                        value);
+                Keyspace.isSql(key.bytes())
+                        ? Version.ofSql(next, value)
+                        : new Version(
+                                next,
+                                old == null ? next : old.createRevision(),
+                                old == null ? 1 : old.version() + 1,
+                                lease,
+                                value);
         now.put(key, version);
         changes.add(new Change(key, version, old));
         return old;

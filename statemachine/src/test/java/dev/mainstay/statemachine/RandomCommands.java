@@ -6,6 +6,7 @@ import dev.mainstay.statemachine.command.Command.Compact;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.ExpireLease;
 import dev.mainstay.statemachine.command.Command.GrantLease;
+import dev.mainstay.statemachine.command.Command.Ingest;
 import dev.mainstay.statemachine.command.Command.KvTxn;
 import dev.mainstay.statemachine.command.Command.NodeStart;
 import dev.mainstay.statemachine.command.Command.PutSetting;
@@ -16,6 +17,7 @@ import dev.mainstay.statemachine.command.Command.VoidTxn;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.KvCompare;
 import dev.mainstay.statemachine.command.KvOp;
+import dev.mainstay.statemachine.command.SortedRun;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
@@ -29,6 +31,8 @@ import java.util.function.Supplier;
 final class RandomCommands {
 
     private static final byte[] KEY_BYTES = {0, 'a', 'b', (byte) 0xFF};
+
+    private static final int ROWS = 24;
 
     private Choices choices = Choices.of(List.of());
     private final int settingBytes;
@@ -66,7 +70,7 @@ final class RandomCommands {
 
     private Command fresh(TxnId id) {
         long since = Math.max(1, revision - choices.upTo(4));
-        return switch (choices.upTo(20)) {
+        return switch (choices.upTo(22)) {
             case 0 -> new GrantLease(id, since, lease(), 1 + choices.upTo(100));
             case 1 -> new RevokeLease(id, since, lease());
             case 2 -> new ExpireLease(id, since, TestGroup.TERM - choices.upTo(2), lease());
@@ -81,6 +85,7 @@ final class RandomCommands {
             case 5 ->
                     choices.upTo(3) == 0 ? new NodeStart(id, since, "n1") : new VoidTxn(id, since);
             case 6, 7, 8, 9 -> commit(id, since);
+            case 20, 21 -> ingest(id, since);
             default ->
                     new KvTxn(
                             id,
@@ -108,6 +113,19 @@ final class RandomCommands {
                 some(4, this::write),
                 some(2, this::expect),
                 some(2, () -> range(key(), key())));
+    }
+
+    private Command ingest(TxnId id, long since) {
+        var rows = new SortedRun.Builder();
+        int number = choices.upTo(ROWS);
+        for (int left = 1 + choices.upTo(3); left > 0; left--, number += 1 + choices.upTo(2)) {
+            rows.add(row(number).bytes(), value());
+        }
+        return new Ingest(id, since, key(), rows.take());
+    }
+
+    private static Key row(int number) {
+        return Key.copyOf(Keyspace.TABLE, (byte) number);
     }
 
     private Write write() {
@@ -195,6 +213,9 @@ final class RandomCommands {
     }
 
     private Key key() {
+        if (choices.upTo(8) == 7) {
+            return row(choices.upTo(ROWS));
+        }
         return choices.upTo(3) == 0
                 ? Key.copyOf(Keyspace.SYSTEM, KEY_BYTES[choices.upTo(KEY_BYTES.length)])
                 : kvKey();

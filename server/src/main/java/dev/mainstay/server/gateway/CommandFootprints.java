@@ -42,7 +42,7 @@ public final class CommandFootprints {
                     Footprint.FREES;
             case Command.Commit commit -> of(adds(commit.writes()));
             case Command.Stage part -> of(adds(part.writes()));
-            case Command.GrantLease _ -> Footprint.GROWS;
+            case Command.GrantLease _, Command.Ingest _ -> Footprint.GROWS;
             case Command.RevokeLease _, Command.ExpireLease _ -> Footprint.DELETES;
             case Command.RaiseHistoryFloor _,
                     Command.Compact _,

@@ -18,6 +18,8 @@ public enum Feature {
     /// A domain lists the objects that its default and checks name.
     DOMAIN_REFERENCES(3, "a dependency of a domain"),
 
+    /// Sorted runs of a private range travel as `Ingest` commands.
+    INGEST(3, "ingesting sorted rows"),
     /// An enum label between two whose sort orders have no `float` between them.
     ENUM_FRACTIONS(3, "another enum label in this place"),
     /// A transaction of any size, whose writes are replicated ahead of its commit as intents.

@@ -20,6 +20,7 @@ import dev.mainstay.statemachine.mvcc.Version;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ColumnFamily;
+import dev.mainstay.statemachine.storage.SortedRows;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -52,6 +53,7 @@ final class Draft implements KvSpace {
     private final long micros;
 
     private boolean changesDefinitions;
+    private boolean isOnlyCommand;
     private long revision;
     private long lsn;
 
@@ -193,6 +195,34 @@ final class Draft implements KvSpace {
         changesDefinitions |= Keyspace.isDefinition(key.bytes());
     }
 
+    /// Puts a SQL row, and records a change only if the row existed.
+    void load(Key key, byte[] value) {
+        if (keys.get(key) == null) {
+            keys.write(key, revision + 1, Version.ofSql(revision + 1, value));
+        } else {
+            put(key, value, 0);
+        }
+    }
+
+    /// Returns whether the range is empty, and no other command of this entry can touch it.
+    boolean canTakeWhole(KeyRange range) {
+        try (var found =
+                stored.rows()
+                        .scan(
+                                ColumnFamily.CURRENT,
+                                range.from().bytes(),
+                                range.span().to(),
+                                false)) {
+            return isOnlyCommand && !found.next();
+        }
+    }
+
+    /// Puts the records of SQL rows, for whose range [#canTakeWhole] holds.
+    void putWhole(SortedRows records, long hashSum) {
+        batch.putSorted(ColumnFamily.CURRENT, records);
+        othersSum += hashSum;
+    }
+
     /// Returns whether this entry has written a key in the range.
     boolean hasChanged(KeyRange range) {
         return keys.firstChanged(range, before.position().revision()) != null;
@@ -327,7 +357,8 @@ final class Draft implements KvSpace {
     }
 
     /// Advances the LSN by the command's size, whatever its verdict will be.
-    void beginCommand(int bytes) {
+    void beginCommand(int bytes, boolean isOnlyCommand) {
+        this.isOnlyCommand = isOnlyCommand;
         begunAt = lsn;
         lsn += bytes;
     }

@@ -6,6 +6,7 @@ import dev.mainstay.statemachine.command.Command.Compact;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.ExpireLease;
 import dev.mainstay.statemachine.command.Command.GrantLease;
+import dev.mainstay.statemachine.command.Command.Ingest;
 import dev.mainstay.statemachine.command.Command.KvTxn;
 import dev.mainstay.statemachine.command.Command.NodeStart;
 import dev.mainstay.statemachine.command.Command.Purge;
@@ -102,7 +103,9 @@ public final class Transition {
             // Parts advance the LSN only at their commit. Otherwise they could evict the changes
             // that the commit is validated against.
             int bytes = decoded instanceof Stage ? 0 : commands.get(i).remaining();
-            draft.beginCommand(bytes);
+            // Nobody reads loaded rows, so they must not evict those changes either.
+            bytes -= decoded instanceof Ingest ingest ? ingest.rows().bytes() : 0;
+            draft.beginCommand(bytes, entry.size() == 1);
             results.add(decide(decoded, header.term, draft, waiters));
             draft.endCommand();
         }
@@ -227,6 +230,7 @@ public final class Transition {
                 yield done(draft);
             }
             case Purge purge -> purge(purge, draft);
+            case Ingest ingest -> RunIngestion.apply(ingest, draft);
         };
     }
 

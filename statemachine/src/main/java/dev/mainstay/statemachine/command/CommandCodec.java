@@ -5,6 +5,7 @@ import dev.mainstay.statemachine.command.Command.Compact;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.ExpireLease;
 import dev.mainstay.statemachine.command.Command.GrantLease;
+import dev.mainstay.statemachine.command.Command.Ingest;
 import dev.mainstay.statemachine.command.Command.KvTxn;
 import dev.mainstay.statemachine.command.Command.NodeStart;
 import dev.mainstay.statemachine.command.Command.Purge;
@@ -50,6 +51,7 @@ public final class CommandCodec {
     private static final int STAGE = 12;
     private static final int UNSTAGE = 13;
     private static final int PURGE = 14;
+    private static final int INGEST = 15;
 
     /// Commit flag: staged parts precede the commit.
     private static final int HAS_PARTS = 1;
@@ -92,6 +94,7 @@ public final class CommandCodec {
                 expects(stage.expects(), sink);
             }
             case Unstage unstage -> sink.varint(unstage.txn());
+            case Ingest ingest -> ingest.rows().encode(sink.blob(ingest.marker().bytes()));
             case Purge purge -> {
                 writes(purge.writes(), sink);
                 expects(purge.expects(), sink);
@@ -143,6 +146,7 @@ public final class CommandCodec {
             case Stage _ -> STAGE;
             case Unstage _ -> UNSTAGE;
             case Purge _ -> PURGE;
+            case Ingest _ -> INGEST;
         };
     }
 
@@ -172,6 +176,7 @@ public final class CommandCodec {
                             writes(source),
                             expects(source));
             case UNSTAGE -> new Unstage(id, since, source.varint());
+            case INGEST -> new Ingest(id, since, KvTxnCodec.key(source), SortedRun.decode(source));
             case PURGE ->
                     new Purge(id, since, writes(source), expects(source), KvTxnCodec.range(source));
             default -> throw source.malformedBehind(source.offset() - 1, "unknown kind: " + kind);

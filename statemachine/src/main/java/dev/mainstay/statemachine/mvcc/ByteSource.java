@@ -94,6 +94,11 @@ public final class ByteSource {
         return value;
     }
 
+    public void skip(int length) {
+        need(length);
+        bytes.position(bytes.position() + length);
+    }
+
     public String text() {
         int length = count(1);
         int at = offset();

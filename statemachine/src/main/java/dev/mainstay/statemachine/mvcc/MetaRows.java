@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /// Encodes the column family `meta`: `p` maps to the [StateMetadata], `s name` to a setting, and `m
 /// n` to the revision at which the LSN reached `n` MB. Also encodes the keys of `outcome_age`,
-/// which are a revision and a log index.
+/// which are a revision and a log index. The byte store reserves the key `i`.
 public final class MetaRows {
 
     private static final byte METADATA = 'p';

@@ -1,6 +1,7 @@
 package dev.mainstay.statemachine.storage;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// A batch in RocksDB's own serialized form, so that it crosses to native code in one call instead
 /// of one per record. One thread.
@@ -34,6 +35,10 @@ final class RocksBatch implements ByteBatch {
     private int length = HEADER_BYTES;
     private int count;
     private boolean isClosed;
+    private @Nullable Sorted sorted;
+
+    /// The rows of [#putSorted], which are not part of the serialized form.
+    record Sorted(ColumnFamily family, SortedRows rows) {}
 
     RocksBatch(PerFamily<Integer> ids) {
         this.ids = ids;
@@ -44,6 +49,17 @@ final class RocksBatch implements ByteBatch {
         begin(PUT, FAMILY_PUT, family, key.length + value.length);
         append(key);
         append(value);
+    }
+
+    @Override
+    public void putSorted(ColumnFamily family, SortedRows rows) {
+        checkOpen();
+        assert sorted == null : "a batch takes sorted rows once";
+        sorted = new Sorted(family, rows);
+    }
+
+    @Nullable Sorted sorted() {
+        return sorted;
     }
 
     @Override
@@ -78,6 +94,7 @@ final class RocksBatch implements ByteBatch {
         checkOpen();
         length = HEADER_BYTES;
         count = 0;
+        sorted = null;
         if (buffer.length > KEPT_BYTES_MAX) {
             buffer = new byte[4096];
         }

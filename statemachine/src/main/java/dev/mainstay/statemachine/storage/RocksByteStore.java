@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
@@ -40,7 +41,17 @@ public final class RocksByteStore implements ByteStore {
             List.of(ColumnFamily.CURRENT, ColumnFamily.ENDED);
     private static final String IMMUTABLE_MEMTABLES = "rocksdb.num-immutable-mem-table";
 
+    /// Fewer sorted rows go through the memtable, where they cost less than a file's syncs.
+    private static final long INGESTED_BYTES_MIN = 256 << 10;
+
     private final RocksDatabase database;
+    private final FileIngestion ingestion;
+    private long ingestedBytesMin = INGESTED_BYTES_MIN;
+
+    /// Held during a checkpoint, and from the ingestion of a file until its batch is written. So no
+    /// checkpoint has a file without its batch.
+    private final ReentrantLock checkpointLock = new ReentrantLock();
+
     private final RocksReader newest;
     private final boolean isReadOnly;
     private final AtomicLong snapshots = new AtomicLong();
@@ -53,8 +64,11 @@ public final class RocksByteStore implements ByteStore {
     /// takes a checkpoint.
     private volatile @Nullable StorageFailure refusal;
 
-    private RocksByteStore(RocksDatabase database, boolean isReadOnly) {
-        this.database = database;
+    private RocksByteStore(
+            Path directory, RocksSettings settings, boolean isReadOnly, Runnable onFreed) {
+        database = RocksDatabase.open(directory, settings, isReadOnly, onFreed);
+        ingestion = new FileIngestion(database, directory, this::flushAll);
+
         this.isReadOnly = isReadOnly;
         newest = new RocksReader(database, database.lifetime, database.newest, null);
     }
@@ -67,12 +81,25 @@ public final class RocksByteStore implements ByteStore {
     /// Opens or creates the store. `onFreed` runs when the store and all its snapshots and cursors
     /// are closed, on the thread that closes last. No file in `directory` is open then.
     public static RocksByteStore open(Path directory, RocksSettings settings, Runnable onFreed) {
-        return new RocksByteStore(RocksDatabase.open(directory, settings, false, onFreed), false);
+        var store = new RocksByteStore(directory, settings, false, onFreed);
+        try {
+            store.change("cannot undo a load", () -> store.ingestion.recover(store::writeRecords));
+        } catch (StorageFailure e) {
+            store.close();
+            throw e;
+        }
+        return store;
     }
 
     /// Opens a checkpoint for reads and [#verify], without changing any file.
     public static RocksByteStore openReadOnly(Path directory, RocksSettings settings) {
-        return new RocksByteStore(RocksDatabase.open(directory, settings, true), true);
+        return new RocksByteStore(directory, settings, true, () -> {});
+    }
+
+    /// Lets even the smallest sorted rows become a file, for tests. Returns this store.
+    public RocksByteStore ingestingEverything() {
+        ingestedBytesMin = 0;
+        return this;
     }
 
     @Override
@@ -253,7 +280,27 @@ public final class RocksByteStore implements ByteStore {
         }
     }
 
-    private void write(RocksBatch batch) throws RocksDBException {
+    private void write(RocksBatch batch) throws RocksDBException, IOException {
+        var sorted = batch.sorted();
+        if (sorted == null) {
+            writeRecords(batch);
+            return;
+        }
+        // The writer does not wait for a checkpoint, but takes the slower way meanwhile.
+        boolean isLocked = sorted.rows().bytes() >= ingestedBytesMin && checkpointLock.tryLock();
+        try {
+            if (!isLocked || !ingestion.ingest(sorted.family(), sorted.rows(), batch)) {
+                sorted.rows().forEach((key, value) -> batch.put(sorted.family(), key, value));
+            }
+            writeRecords(batch);
+        } finally {
+            if (isLocked) {
+                checkpointLock.unlock();
+            }
+        }
+    }
+
+    private void writeRecords(RocksBatch batch) throws RocksDBException {
         if (batch.count() == 0) {
             return;
         }
@@ -298,10 +345,13 @@ public final class RocksByteStore implements ByteStore {
     }
 
     private void writeCheckpoint(Path directory) throws RocksDBException {
-        // The checkpoint's own flush could return too early in the same way.
-        flushAll();
+        checkpointLock.lock();
         try (var checkpoint = Checkpoint.create(database.rocks)) {
+            // The checkpoint's own flush could return too early in the same way.
+            flushAll();
             checkpoint.createCheckpoint(directory.toString());
+        } finally {
+            checkpointLock.unlock();
         }
     }
 
@@ -351,12 +401,14 @@ public final class RocksByteStore implements ByteStore {
             call.run();
         } catch (RocksDBException e) {
             throw RocksDatabase.failure(failureText, e);
+        } catch (IOException e) {
+            throw new StorageFailure(failureText + ": " + e, e);
         } finally {
             database.lifetime.leave();
         }
     }
 
     private interface NativeCall {
-        void run() throws RocksDBException;
+        void run() throws RocksDBException, IOException;
     }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.Options;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -53,10 +54,6 @@ final class RocksDatabase {
         var handle = handles.iterator();
         this.handles = new PerFamily<>(_ -> handle.next());
         ids = new PerFamily<>(family -> handle(family).getID());
-    }
-
-    static RocksDatabase open(Path directory, RocksSettings settings, boolean readOnly) {
-        return open(directory, settings, readOnly, () -> {});
     }
 
     /// @param onFreed runs after all native objects are freed, on the thread that frees them
@@ -143,6 +140,10 @@ final class RocksDatabase {
     /// RocksDB's numbers of the families.
     PerFamily<Integer> ids() {
         return ids;
+    }
+
+    Options fileOptions() {
+        return options.ingested;
     }
 
     long cacheBytes() {

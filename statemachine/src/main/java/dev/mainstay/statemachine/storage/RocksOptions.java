@@ -18,6 +18,7 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Logger;
+import org.rocksdb.Options;
 import org.rocksdb.RateLimiter;
 import org.rocksdb.RateLimiterMode;
 import org.rocksdb.RocksDB;
@@ -46,6 +47,9 @@ final class RocksOptions implements AutoCloseable {
     final DBOptions database;
     final List<ColumnFamilyDescriptor> families;
 
+    /// For the files of [FileIngestion], which the apply thread writes and so compresses lightly.
+    final Options ingested;
+
     RocksOptions(RocksSettings settings) {
         RocksLibrary.load();
         cache = own(new LRUCache(settings.cacheBytes(), 4, false, 0.5));
@@ -55,6 +59,8 @@ final class RocksOptions implements AutoCloseable {
                 own(new WriteBufferManager(withJitter(settings.writeBufferBytes()), cache));
         setDatabase(settings, writeBuffers);
         var tables = tables(own(new BloomFilter(10, false)));
+        ingested = own(new Options());
+        ingested.setTableFormatConfig(tables).setCompressionType(CompressionType.LZ4_COMPRESSION);
         families = new ArrayList<>();
         for (var family : ColumnFamily.values()) {
             var options = own(new ColumnFamilyOptions());

@@ -3,7 +3,8 @@
 /// checkpoints.
 ///
 /// - The interface: [ByteStore], [ByteReader], [ByteBatch], [ByteCursor], [ByteSnapshot],
-///   [ColumnFamily], [StorageFailure].
+///   [ColumnFamily], [SortedRows], [StorageFailure].
+/// - Bulk loads: [FileIngestion], [IngestJournal].
 /// - RocksDB: [RocksByteStore] and the other `Rocks…` classes, [NativeLifetime], [PerFamily],
 ///   [CompactionErrors], [CompactionDebt].
 /// - Read-ahead: [DiskWaits], [ParallelReads].

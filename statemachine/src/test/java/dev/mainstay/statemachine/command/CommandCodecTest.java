@@ -251,6 +251,12 @@ class CommandCodecTest {
                         List.of(new Write.Delete(B)),
                         List.of(new Expect.Present(B))),
                 "010c" + NODE + "02ac0201" + "0100026b62" + "0101026b62");
+        var run = new SortedRun.Builder();
+        run.add(new byte[] {'t', 1}, new byte[] {7});
+        run.add(new byte[] {'t', 2}, new byte[0]);
+        golden.put(
+                new Command.Ingest(BY_NODE, 2, A, run.take()),
+                "010f" + NODE + "02026b61" + "09" + "0274010107" + "02740200");
         golden.put(new Unstage(BY_NODE, 2, 300), "010d" + NODE + "02ac02");
         golden.put(
                 new Purge(

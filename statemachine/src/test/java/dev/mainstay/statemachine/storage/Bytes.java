@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Short words for tests that write text into a byte store.
@@ -58,5 +59,29 @@ final class Bytes {
             key.append((char) ('a' + random.nextInt(10)));
         }
         return key.toString();
+    }
+
+    /// Ascending keys that all have one value.
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Rows(List<String> keys, byte[] value) implements SortedRows {
+        @Override
+        public byte[] firstKey() {
+            return Bytes.bytes(keys.getFirst());
+        }
+
+        @Override
+        public byte[] lastKey() {
+            return Bytes.bytes(keys.getLast());
+        }
+
+        @Override
+        public int bytes() {
+            return keys.size() * value.length;
+        }
+
+        @Override
+        public void forEach(BiConsumer<byte[], byte[]> consumer) {
+            keys.forEach(key -> consumer.accept(Bytes.bytes(key), value));
+        }
     }
 }

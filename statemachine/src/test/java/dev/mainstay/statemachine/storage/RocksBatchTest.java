@@ -27,7 +27,7 @@ final class RocksBatchTest {
 
     @BeforeEach
     void open() {
-        database = RocksDatabase.open(directory, RocksSettings.DEFAULT, false);
+        database = RocksDatabase.open(directory, RocksSettings.DEFAULT, false, () -> {});
         ours = new RocksBatch(database.ids());
         theirs = new WriteBatch();
     }

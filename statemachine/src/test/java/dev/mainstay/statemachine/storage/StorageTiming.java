@@ -111,7 +111,7 @@ final class StorageTiming {
     /// Both ways in turn, into one database, in short rounds whose median counts: others use the
     /// machine too.
     private void puts(Path directory, int size) throws RocksDBException {
-        var database = RocksDatabase.open(directory, settings(), false);
+        var database = RocksDatabase.open(directory, settings(), false, () -> {});
         var own = new double[101];
         var jni = new double[101];
         for (int i = 0; i < own.length; i++) {

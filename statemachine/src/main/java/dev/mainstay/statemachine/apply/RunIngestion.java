@@ -1,0 +1,85 @@
+package dev.mainstay.statemachine.apply;
+
+import dev.mainstay.statemachine.command.Command.Ingest;
+import dev.mainstay.statemachine.command.SortedRun;
+import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.statemachine.mvcc.Hash64;
+import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.Version;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
+import dev.mainstay.statemachine.storage.SortedRows;
+import java.util.function.BiConsumer;
+
+/// Applies an [Ingest]. A run that is alone in its entry and meets no stored row goes to the byte
+/// store whole. Any other run is written row by row, with the same verdict and the same state.
+final class RunIngestion {
+    private RunIngestion() {}
+
+    static Verdict apply(Ingest ingest, Draft draft) {
+        var marker = draft.get(ingest.marker());
+        if (marker == null) {
+            return new Verdict.Conflict(ingest.marker(), draft.revision());
+        }
+        var run = ingest.rows();
+        if (run.range().contains(ingest.marker())) {
+            return new Verdict.Failed(Verdict.Failure.DUPLICATE_KEY, draft.revision());
+        }
+        boolean isWhole = draft.canTakeWhole(run.range());
+        long displaced = EntryBudget.bytes(ingest.marker(), marker);
+        displaced += isWhole ? 0 : displacedBytes(run, draft);
+        if (displaced > EntryBudget.BYTES_MAX) {
+            return new Verdict.Failed(Verdict.Failure.REQUEST_TOO_LARGE, draft.revision());
+        }
+        if (!draft.hasRoom(displaced)) {
+            return new Verdict.Postponed(draft.revision());
+        }
+        draft.put(ingest.marker(), marker.value(), 0);
+        if (isWhole) {
+            var records = new Records(run, draft.revision() + 1);
+            draft.putWhole(records, records.hashSum());
+        } else {
+            run.forEach((key, value) -> draft.load(Key.wrap(key), value));
+        }
+        return draft.finishTransaction(ingest.id(), true);
+    }
+
+    private static long displacedBytes(SortedRun run, Draft draft) {
+        var sum = new long[1];
+        run.forEach(
+                (key, _) -> sum[0] += EntryBudget.bytes(Key.wrap(key), draft.get(Key.wrap(key))));
+        return sum[0];
+    }
+
+    /// The stored records of a run that is written at `revision`.
+    private record Records(SortedRun run, long revision) implements SortedRows {
+        long hashSum() {
+            var sum = new long[1];
+            run.forEach((key, value) ->
+                    sum[0] += Hash64.of(Key.wrap(key), Version.ofSql(revision, value)));
+            return sum[0];
+        }
+
+        @Override
+        public byte[] firstKey() {
+            return run.first().bytes();
+        }
+
+        @Override
+        public byte[] lastKey() {
+            return run.last().bytes();
+        }
+
+        @Override
+        public int bytes() {
+            return run.bytes();
+        }
+
+        @Override
+        public void forEach(BiConsumer<byte[], byte[]> consumer) {
+            run.forEach((key, value) ->
+                    consumer.accept(
+                            key,
+                            VersionRecords.record(Key.wrap(key), Version.ofSql(revision, value))));
+        }
+    }
+}
