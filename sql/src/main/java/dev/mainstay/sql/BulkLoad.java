@@ -15,6 +15,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
@@ -32,9 +33,11 @@ final class BulkLoad implements Rows {
     private final @Nullable Evaluator[] values;
 
     private final Evaluator where;
+    private final Progress progress;
     private final @Nullable Object[] row;
 
-    private BulkLoad(Rows given, @Nullable Evaluator[] values, Evaluator where) {
+    private BulkLoad(Rows given, @Nullable Evaluator[] values, Evaluator where, Progress progress) {
+        this.progress = progress;
         this.given = given;
         this.values = values;
         this.where = where;
@@ -80,7 +83,8 @@ final class BulkLoad implements Rows {
                 new BulkLoad(
                         given,
                         values(table, columns, work, execution),
-                        condition(table, where, work, execution));
+                        condition(table, where, work, execution),
+                        work.env().session().progress());
         execution.begin(statement, (_, _) -> load);
         long count = 0;
         try (var written = tables.modify(insert, execution)) {
@@ -153,8 +157,10 @@ final class BulkLoad implements Rows {
                 row[i] = value == null ? null : value.value(from, Evaluator.NO_ROW);
             }
             if (where.isTrue(row, Evaluator.NO_ROW)) {
+                progress.add(Progress.Counter.TUPLES_DONE, 1);
                 return row;
             }
+            progress.add(Progress.Counter.TUPLES_EXCLUDED, 1);
         }
         return null;
     }

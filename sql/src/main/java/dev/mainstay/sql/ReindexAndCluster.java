@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.ddl.ConcurrentIndexes;
 import dev.mainstay.sql.ddl.DdlContext;
 import dev.mainstay.sql.ddl.DdlExecutor;
 import dev.mainstay.sql.error.SqlException;
@@ -23,8 +24,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Executes REINDEX and CLUSTER, which check that the objects exist and belong to the user, and
-/// take PostgreSQL's locks. The store compacts itself, so only the indexes that `ddl.Reindex`
-/// selects are rebuilt.
+/// take PostgreSQL's locks. The store compacts itself, so without CONCURRENTLY only the indexes
+/// that `ddl.Reindex` selects are rebuilt.
 final class ReindexAndCluster {
 
     private final CatalogView catalog;
@@ -70,7 +71,37 @@ final class ReindexAndCluster {
                 .toList();
     }
 
+    /// Executes REINDEX in the statement's one transaction.
     void reindex(SessionStmt.ReindexStmt statement, DdlContext ddl) {
+        var tables = tables(statement);
+        tables.forEach(table -> DdlExecutor.reindex(table, index(statement), ddl));
+        lock(
+                tables,
+                statement.isConcurrent()
+                        ? TableLockMode.SHARE_UPDATE_EXCLUSIVE
+                        : TableLockMode.SHARE,
+                LockWait.BLOCK);
+    }
+
+    /// Executes REINDEX CONCURRENTLY.
+    void reindex(SessionStmt.ReindexStmt statement, ConcurrentIndexes indexes) {
+        if (statement.kind() == ReindexObjectType.SYSTEM) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED, "cannot reindex system catalogs concurrently");
+        }
+        tables(statement).forEach(table -> indexes.reindex(table.oid(), index(statement)));
+    }
+
+    /// Returns the name of the only index to rebuild, or null for all.
+    private static @Nullable String index(SessionStmt.ReindexStmt statement) {
+        var relation = statement.relation();
+        return relation != null && statement.kind() == ReindexObjectType.INDEX
+                ? relation.relname()
+                : null;
+    }
+
+    /// Resolves the tables of a REINDEX, and checks that the user may rebuild their indexes.
+    private List<Relation> tables(SessionStmt.ReindexStmt statement) {
         var name = statement.name();
         var relation = statement.relation();
         List<Relation> tables;
@@ -94,18 +125,7 @@ final class ReindexAndCluster {
             checkOwner(BuiltInObjects.SUPERUSER, "database " + BuiltInObjects.DATABASE_NAME);
             tables = statement.kind() == ReindexObjectType.SYSTEM ? List.of() : indexed(0);
         }
-        var index =
-                relation != null && statement.kind() == ReindexObjectType.INDEX
-                        ? relation.relname()
-                        : null;
-        tables.forEach(table -> DdlExecutor.reindex(table, index, ddl));
-        boolean isConcurrent =
-                statement.params().stream()
-                        .anyMatch(option -> option.defname().equals("concurrently"));
-        lock(
-                tables,
-                isConcurrent ? TableLockMode.SHARE_UPDATE_EXCLUSIVE : TableLockMode.SHARE,
-                LockWait.BLOCK);
+        return tables;
     }
 
     void cluster(RangeVar table, @Nullable String index) {

@@ -20,6 +20,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.TableChanges;
 import dev.mainstay.sql.ddl.CatalogRepair;
+import dev.mainstay.sql.ddl.ConcurrentIndexes;
 import dev.mainstay.sql.ddl.DdlContext;
 import dev.mainstay.sql.ddl.DdlExecutor;
 import dev.mainstay.sql.error.Notice;
@@ -47,6 +48,7 @@ import dev.mainstay.sql.sequence.SequenceAllocator;
 import dev.mainstay.sql.sequence.SessionSequences;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.EngineServices;
+import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.session.Engine;
 import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.StatementSource;
@@ -56,12 +58,14 @@ import dev.mainstay.sql.table.StoredRewrite;
 import dev.mainstay.sql.table.StoredSizes;
 import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The SQL engine of one node: it connects parser, analyzer, planner, executor and DDL. Parse trees
@@ -391,6 +395,22 @@ public final class SqlEngine implements Engine {
             return -1;
         }
         return DdlExecutor.run(source.statement(), ddl(work));
+    }
+
+    @Override
+    public void executeConcurrently(
+            StatementSource source, Phases phases, Supplier<StatementContext> work) {
+        var first = work.get();
+        if (!database.store().allows(Feature.CONCURRENT_INDEXES)) {
+            executeDdl(source, first);
+            return;
+        }
+        var indexes = new ConcurrentIndexes(phases, () -> ddl(work.get()));
+        if (source.statement() instanceof SessionStmt.ReindexStmt reindex) {
+            new ReindexAndCluster(first.env(), first.transaction()).reindex(reindex, indexes);
+        } else {
+            indexes.run(source.statement());
+        }
     }
 
     private DdlContext ddl(StatementContext work) {

@@ -128,12 +128,18 @@ final class OnConflictAnalyzer {
         for (var index : relation.indexes()) {
             if (index.isUnique()
                     && index.isReady()
+                    && (index.isValid() || isOfConstraint(relation, index))
                     && plainColumns(scope, relation, index).equals(Set.copyOf(columns))) {
                 found.add(index.oid());
             }
         }
 
         return new Candidates(found, new Query.Inference(expressions, where));
+    }
+
+    /// A constraint's index is invalid only after a failed upgrade of its keys, and still enforced.
+    private static boolean isOfConstraint(Relation relation, Relation.Index index) {
+        return relation.constraints().stream().anyMatch(key -> key.index() == index.oid());
     }
 
     private static void element(

@@ -160,7 +160,16 @@ public sealed interface SessionStmt extends Statement {
             @Nullable RangeVar relation,
             @Nullable String name,
             List<DefElem> params)
-            implements SessionStmt {}
+            implements SessionStmt {
+
+        public boolean isConcurrent() {
+            return params.stream()
+                    .anyMatch(option ->
+                            option.defname().equals("concurrently")
+                                    && !List.of("off", "false", "0")
+                                            .contains(String.valueOf(option.text())));
+        }
+    }
 
     record ClusterStmt(
             @Nullable RangeVar relation, @Nullable String indexname, List<DefElem> params)

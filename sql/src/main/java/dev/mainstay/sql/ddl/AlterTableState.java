@@ -311,7 +311,7 @@ final class AlterTableState {
             ddl.put(after);
             checkNotNull(after);
             for (var index : newIndexes) {
-                ddl.rewrite().fill(ddl.rewriteContext(), after, index);
+                ddl.fill(after, index, "CREATE INDEX");
             }
         }
         for (var constraint : unchecked) {

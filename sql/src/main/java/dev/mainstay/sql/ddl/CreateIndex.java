@@ -19,8 +19,9 @@ import dev.mainstay.sql.system.TypeStorage;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// CREATE INDEX. CONCURRENTLY is accepted, and builds the index in the ordinary way.
+/// CREATE INDEX. With CONCURRENTLY, [ConcurrentIndexes] builds the index that this class defines.
 final class CreateIndex {
 
     private final DdlStatement ddl;
@@ -30,6 +31,13 @@ final class CreateIndex {
     }
 
     void run(IndexStmt statement) {
+        var _ = run(statement, false);
+    }
+
+    /// Returns the new index if it is still to be built, else null.
+    ///
+    /// @param mayDefer whether to add the index of a permanent table as not ready, without entries
+    @Nullable Index run(IndexStmt statement, boolean mayDefer) {
         var method = method(statement.accessMethod());
         var found = ddl.get(statement.relation());
         if (found.kind() != RelationKind.TABLE && found.kind() != RelationKind.MATERIALIZED_VIEW) {
@@ -40,23 +48,34 @@ final class CreateIndex {
         ddl.permissions().checkOwner(found);
         ddl.permissions().checkCreate(found.relation().namespace());
         var table = found.relation();
-        ddl.lock(table, TableLockMode.SHARE);
+        boolean isDeferred = mayDefer && table.session() == 0;
+        if (isDeferred) {
+            ddl.lockForSession(table);
+        } else {
+            ddl.lock(table, TableLockMode.SHARE);
+        }
         ddl.checkUnused(table, "CREATE INDEX");
         var given = statement.idxname();
         if (given != null
                 && new NameAvailability(ddl)
                         .exists(table.namespace(), given, statement.ifNotExists())) {
-            return;
+            return null;
         }
         var draft = new RelationDraft(table);
         var index = define(statement, draft);
         index.method = method;
+        index.isReady = !isDeferred;
+        index.isValid = !isDeferred;
         index.name = given == null ? name(index.build(), table) : given;
         var made = index.build();
         draft.add(made);
         var changed = draft.build();
         ddl.put(changed);
-        ddl.rewrite().fill(ddl.rewriteContext(), changed, made);
+        if (isDeferred) {
+            return made;
+        }
+        ddl.fill(changed, made, "CREATE INDEX");
+        return null;
     }
 
     private IndexDraft define(IndexStmt statement, RelationDraft table) {

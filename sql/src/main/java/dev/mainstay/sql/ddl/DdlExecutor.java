@@ -45,7 +45,8 @@ public final class DdlExecutor {
         }
     }
 
-    private static long run(DdlContext context, ToLongFunction<DdlStatement> work) {
+    /// Runs work on the catalog, and restarts it if concurrent DDL got in between.
+    static long run(DdlContext context, ToLongFunction<DdlStatement> work) {
         var transaction = context.transaction();
         int mark = transaction.mark();
         boolean mayRestart = transaction.tables().isSnapshotReplaceable();

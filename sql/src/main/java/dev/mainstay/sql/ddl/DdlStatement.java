@@ -17,10 +17,12 @@ import dev.mainstay.sql.kind.Persistence;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.service.Backend;
 import dev.mainstay.sql.service.Cluster;
+import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.table.TableRewrite;
 import dev.mainstay.sql.txn.Feature;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -331,6 +333,23 @@ final class DdlStatement {
     void lock(Relation relation, int mode) {
         checkChangeable(relation.oid(), relation.name());
         locks.lock(relation, mode);
+    }
+
+    /// See [ObjectLocks#lockForSession].
+    void lockForSession(Relation table) {
+        checkChangeable(table.oid(), table.name());
+        var timeout = Objects.requireNonNull(backend().rawSetting("lock_timeout"));
+        locks.lockForSession(table, Long.parseLong(timeout));
+    }
+
+    /// Builds the entries of an index, and shows the progress under the name of the command.
+    void fill(Relation table, Relation.Index index, String command) {
+        var progress = context.env().session().progress();
+        progress.begin(
+                new Progress.Task(
+                        command, table.oid(), index.oid(), "building index: scanning table"));
+        progress.add(Progress.Counter.TUPLES_TOTAL, context.env().engine().sizes().liveRows(table));
+        rewrite().fill(rewriteContext(), table, index);
     }
 
     /// Throws 55006 if this transaction still reads or writes the table, or has deferred checks on

@@ -30,6 +30,13 @@ final class DropStatements {
     }
 
     void run(DropStmt statement) {
+        // CONCURRENTLY gets here only in the middle of an upgrade, or for a temporary table.
+        int mode = statement.concurrent() ? TableLockMode.SHARE : TableLockMode.ACCESS_EXCLUSIVE;
+        new ObjectRemoval(ddl, mode).drop(find(statement), statement.behavior());
+    }
+
+    /// Resolves the statement's objects, and checks that the user may drop them.
+    List<ObjectAddress> find(DropStmt statement) {
         var nodes = new ArrayList<ObjectAddress>();
         for (var object : statement.objects()) {
             var node = find(statement, object);
@@ -37,9 +44,7 @@ final class DropStatements {
                 nodes.add(node);
             }
         }
-        // Readers keep a dropped index in their snapshots.
-        int mode = statement.concurrent() ? TableLockMode.SHARE : TableLockMode.ACCESS_EXCLUSIVE;
-        new ObjectRemoval(ddl, mode).drop(nodes, statement.behavior());
+        return nodes;
     }
 
     /// Resolves an object. Returns null if it is missing and the statement says IF EXISTS.

@@ -177,6 +177,7 @@ final class ForeignKeyDdl {
         for (var index : parent.indexes()) {
             var keys = index.parts().stream().map(Part::column).toList();
             if (index.isUnique()
+                    && index.isValid()
                     && index.predicate() == null
                     && keys.size() == wanted.size()
                     && keys.containsAll(wanted)

@@ -22,6 +22,7 @@ final class IndexDraft {
     String method = "btree";
     Map<String, String> options = Map.of();
     boolean isDeferrable;
+    boolean isReady = true;
     boolean isValid = true;
 
     IndexDraft(int oid) {
@@ -42,6 +43,7 @@ final class IndexDraft {
         method = index.method();
         options = index.options();
         isDeferrable = index.isDeferrable();
+        isReady = index.isReady();
         isValid = index.isValid();
     }
 
@@ -61,7 +63,7 @@ final class IndexDraft {
                 isPrimary,
                 areNullsDistinct,
                 predicate,
-                true,
+                isReady,
                 isValid,
                 method,
                 options,
@@ -78,6 +80,7 @@ final class IndexDraft {
     /// storage number.
     static Index updated(Index index, DdlStatement ddl) {
         var draft = new IndexDraft(index);
+        draft.isReady = true;
         draft.isValid = true;
         draft.parts =
                 index.parts().stream()

@@ -77,6 +77,11 @@ final class KeyFromIndex {
                         "index \"" + index.name() + "\" is already associated with a constraint");
             }
         }
+        if (!index.isValid()) {
+            throw new SqlException(
+                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "index \"" + index.name() + "\" is not valid");
+        }
         var why =
                 !index.isUnique()
                         ? "is not a unique index"

@@ -47,6 +47,15 @@ final class ObjectLocks {
         this.editor = editor;
     }
 
+    /// Locks a table for all phases of a concurrent index operation, against other DDL only.
+    void lockForSession(Relation table, long timeoutMillis) {
+        transaction
+                .tables()
+                .lockForSession(table.oid(), TableLockMode.SHARE_UPDATE_EXCLUSIVE, timeoutMillis);
+        lockedRelations.add(table.oid());
+        editor.lock(table, RowLockMode.NO_KEY_UPDATE);
+    }
+
     /// Locks a relation that the statement is about to change.
     void lock(Relation relation, int mode) {
         transaction.lockTable(relation.oid(), relation.key().bytes(), mode, LockWait.BLOCK);

@@ -76,6 +76,14 @@ final class ObjectRemoval {
         dropAttachments(nodes);
     }
 
+    /// Drops an index that nobody reads or writes any more, and on which nothing depends. The
+    /// caller has locked its table.
+    void dropUnusedIndex(int oid) {
+        index(oid);
+        changed.values().forEach(this::finish);
+        dropAttachments(List.of(ObjectDependencies.relation(oid, 0)));
+    }
+
     /// Prepares to rewrite the views over tables that lose a column by CASCADE. ALTER TABLE … DROP
     /// COLUMN rewrites its views itself.
     private List<StoredSqlRewrite> viewsOfNarrowedTables(

@@ -91,7 +91,7 @@ final class Reindex {
         ddl.put(after);
         for (var index : wrong) {
             var renumbered = after.indexes().get(table.indexes().indexOf(index));
-            ddl.rewrite().fill(ddl.rewriteContext(), after, renumbered);
+            ddl.fill(after, renumbered, "REINDEX");
             ddl.rewrite().discard(ddl.rewriteContext(), index.storage());
         }
     }

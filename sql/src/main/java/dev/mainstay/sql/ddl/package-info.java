@@ -16,7 +16,8 @@
 /// - ALTER TABLE: [AlterTable], [AlterTableState], [AlterTablePasses], [AddColumn],
 ///   [AlterColumnType], [ColumnActions], [InapplicableActions], [RowTypeUsers].
 /// - Constraints and indexes: [KeyConstraintDdl], [KeyFromIndex], [CheckConstraintDdl],
-///   [ForeignKeyDdl], [CreateIndex], [AlterIndex], [Reindex], [OperatorClasses].
+///   [ForeignKeyDdl], [CreateIndex], [AlterIndex], [Reindex], [OperatorClasses],
+///   [ConcurrentIndexes], [IndexPhases].
 /// - Routines and triggers: [CreateRoutine], [AlterRoutine], [RoutineNames], [RoutineOptions],
 ///   [RoutineSignatures], [StandardBody], [TriggerDdl], [TransitionTables].
 /// - Other objects: [ViewDdl], [SequenceDdl], [SequenceOptions], [TypeDdl], [DomainDdl],

@@ -163,6 +163,7 @@ final class ColumnEstimates {
     private static boolean isUnique(Relation relation, int attribute) {
         for (var index : relation.indexes()) {
             if (index.isUnique()
+                    && index.isValid()
                     && index.predicate() == null
                     && index.parts().size() == 1
                     && index.parts().getFirst().column() == attribute) {

@@ -12,4 +12,5 @@ public record SessionServices(
         CurrentTransaction current,
         AuditLog auditLog,
         BackendSignals signals,
-        MemberSettings memberSettings) {}
+        MemberSettings memberSettings,
+        Progress progress) {}

@@ -18,6 +18,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.setting.ClientEncodings;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
@@ -48,7 +49,9 @@ final class CopyCommand {
         context.block.markUsed();
         var name = statement.relation();
         if (name == null) {
-            return copyOut(query(statement), options, compiled);
+            try (var progress = new CopyProgress(context.progress, false, 0)) {
+                return copyOut(query(statement), options, compiled, progress);
+            }
         }
         var table =
                 statement.isFrom()
@@ -56,9 +59,11 @@ final class CopyCommand {
                         : context.engine().relation(name, context.work());
         var columns = columns(statement, table);
         checkForced(options, table, columns);
-        return statement.isFrom()
-                ? copyIn(statement, options, table, columns)
-                : copyOut(select(name, table, columns), options, compiled);
+        try (var progress = new CopyProgress(context.progress, statement.isFrom(), table.oid())) {
+            return statement.isFrom()
+                    ? copyIn(statement, options, table, columns, progress)
+                    : copyOut(select(name, table, columns), options, compiled, progress);
+        }
     }
 
     /// Resolves and locks the target table. Privileges are checked first, because the lock blocks
@@ -152,7 +157,8 @@ final class CopyCommand {
             CopyStmt statement,
             CopyOptions options,
             Relation table,
-            List<Relation.Column> columns) {
+            List<Relation.Column> columns,
+            CopyProgress progress) {
         var described = new ArrayList<CopyColumn>();
         var numbers = new ArrayList<Integer>();
         for (var column : columns) {
@@ -164,7 +170,9 @@ final class CopyCommand {
             context.engine().checkCondition(table, statement.whereClause(), context.work());
         }
         var source =
-                new PrefetchedSource(context.client.copyIn(options.isBinary(), columns.size()));
+                new PrefetchedSource(
+                        progress.counted(
+                                context.client.copyIn(options.isBinary(), columns.size())));
         var reader =
                 new CopyReader(table.name(), options, described, source, context.env.formats());
         try {
@@ -270,7 +278,10 @@ final class CopyCommand {
     }
 
     private RunningStatement copyOut(
-            PreparableStmt query, CopyOptions options, CompiledStatement compiled) {
+            PreparableStmt query,
+            CopyOptions options,
+            CompiledStatement compiled,
+            CopyProgress progress) {
         var raw = compiled.source().raw();
         var source =
                 new StatementSource(
@@ -290,12 +301,13 @@ final class CopyCommand {
         }
         long count = 0;
         try (var rows = context.engine().run(prepared, Session.NO_ARGUMENTS, work)) {
-            var sink = context.client.copyOut(options.isBinary(), columns.size());
+            var sink = progress.counted(context.client.copyOut(options.isBinary(), columns.size()));
             var writer = new CopyWriter(options, columns, sink, context.env.formats());
             writer.begin();
             for (var row = rows.next(); row != null; row = rows.next()) {
                 writer.write(row);
                 count++;
+                context.progress.add(Progress.Counter.TUPLES_DONE, 1);
             }
             writer.end();
         }

@@ -12,11 +12,13 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.EngineServices;
+import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The seam between a session and the parser, analyzer, planner, executor and DDL. `SqlEngine`
@@ -100,6 +102,12 @@ public interface Engine {
     /// Executes a DDL or maintenance statement. Returns the row count if the command tag has one,
     /// else -1.
     long executeDdl(StatementSource source, StatementContext work);
+
+    /// Executes CREATE INDEX, DROP INDEX or REINDEX with CONCURRENTLY.
+    ///
+    /// @param work returns the session's state in the running phase
+    void executeConcurrently(
+            StatementSource source, Phases phases, Supplier<StatementContext> work);
 
     /// Runs the ON COMMIT actions of temporary tables. Called before the commit, if there are such
     /// tables.

@@ -11,6 +11,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.service.Backends;
+import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.type.Formats;
 import java.util.List;
@@ -315,6 +316,11 @@ public final class Session implements AutoCloseable {
     /// Any thread.
     boolean hasTransaction() {
         return context.block.begun() != null;
+    }
+
+    /// Any thread.
+    Progress progress() {
+        return context.progress;
     }
 
     Backends.Activity activity() {

@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.routine.CallStack;
 import dev.mainstay.sql.service.EngineServices;
+import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.setting.SessionSettings;
@@ -39,6 +40,7 @@ final class SessionContext {
     final Cancellation cancellation;
     final NamedStatements statements = new NamedStatements();
     final Portals portals = new Portals();
+    final Progress progress = new Progress();
     final SessionCatalog catalog;
     final SessionEnv env;
     final SessionState state;
@@ -115,7 +117,8 @@ final class SessionContext {
                         this::transaction,
                         (function, detail) -> client.audit(new AuditedChange(function, detail)),
                         new SessionSignals(this),
-                        new AlterNode(this));
+                        new AlterNode(this),
+                        progress);
         this.engineServices = node.engine().services(env);
         this.interrupts = new InterruptScope(this);
         this.compiler = new StatementCompiler(this);
@@ -237,6 +240,11 @@ final class SessionContext {
 
     /// Executes COMMIT or ROLLBACK inside a procedure or DO block, and starts a new transaction.
     void endInside(boolean isCommit) {
+        endInside(isCommit, true);
+    }
+
+    /// @param takesSnapshot false leaves the modes of the new transaction open
+    void endInside(boolean isCommit, boolean takesSnapshot) {
         innerTransactionEnds++;
         if (isCommit) {
             commit();
@@ -244,7 +252,9 @@ final class SessionContext {
             rollback();
         }
         block.start(env.statementMicros());
-        beginStatement(true);
+        if (takesSnapshot) {
+            beginStatement(true);
+        }
     }
 
     /// Returns how many transactions were ended inside statements. Such a statement cannot be
@@ -303,8 +313,9 @@ final class SessionContext {
 
     /// Returns the `locktype` of the lock that the session waits for, or null. Any thread.
     @Nullable String waitsFor() {
-        if (sessionLocks.awaited() != null) {
-            return "advisory";
+        var ofSession = sessionLocks.awaited();
+        if (ofSession != null) {
+            return ofSession.isAdvisory() ? "advisory" : "relation";
         }
         var transaction = block.begun();
         var awaited = transaction == null ? null : transaction.awaitedLock();

@@ -28,7 +28,7 @@ final class SessionViews implements ServerRows {
     private static final double MILLI = 1_000;
 
     /// The role `pg_read_all_stats`.
-    private static final int READ_ALL_STATS = 3375;
+    static final int READ_ALL_STATS = 3375;
 
     /// The columns of other users' sessions that everyone may see.
     private static final Set<String> SEEN_BY_ALL =
@@ -52,6 +52,8 @@ final class SessionViews implements ServerRows {
             case "ha.locks" -> fromAllMembers("pg_locks");
             case "ha.pg_stat_statements" -> visible(context.node.counters().statements.rows());
             case "ha.stat_statements" -> visible(fromAllMembers("pg_stat_statements"));
+            case "pg_stat_progress_copy" -> new ProgressViews(context).rows(true);
+            case "pg_stat_progress_create_index" -> new ProgressViews(context).rows(false);
             case "pg_stat_ssl" -> encryption();
             case "pg_stat_archiver" ->
                     List.of(Map.of("archived_count", 0L, "failed_count", 0L, RESET, started()));

@@ -174,7 +174,11 @@ final class StatementDispatcher {
     private RunningStatement define(CompiledStatement compiled) {
         var statement = compiled.source().statement();
         var tag = CommandTag.of(statement);
-        if (mustBeAlone(statement)) {
+        boolean isConcurrent = isConcurrent(statement);
+        if (isConcurrent) {
+            checkAlone(tag + " CONCURRENTLY");
+        } else if (statement instanceof ObjectStmt.CreatedbStmt
+                || statement instanceof ObjectStmt.DropdbStmt) {
             checkAlone(tag);
         }
         if (!context.block.isStandby()
@@ -183,10 +187,20 @@ final class StatementDispatcher {
         }
         context.beginStatement(true);
         context.block.markUsed();
-        long rows;
+        long rows = -1;
+        var outer = context.progress.task();
         try {
-            rows = context.engine().executeDdl(definition(compiled.source()), context.work());
+            if (isConcurrent) {
+                try (var phases = new SessionPhases(context)) {
+                    context.engine().executeConcurrently(compiled.source(), phases, context::work);
+                }
+            } else {
+                rows = context.engine().executeDdl(definition(compiled.source()), context.work());
+            }
         } finally {
+            if (outer == null) {
+                context.progress.end();
+            }
             context.env.forgetCatalog();
         }
         return RunningStatement.done(rows < 0 ? tag : "SELECT " + rows);
@@ -213,9 +227,9 @@ final class StatementDispatcher {
                 source.text(), new RawStmt(create, source.raw().from(), source.raw().to()));
     }
 
-    private static boolean mustBeAlone(Statement statement) {
+    private static boolean isConcurrent(Statement statement) {
         return switch (statement) {
-            case ObjectStmt.CreatedbStmt _, ObjectStmt.DropdbStmt _ -> true;
+            case SessionStmt.ReindexStmt reindex -> reindex.isConcurrent();
             case TableStmt.IndexStmt index -> index.concurrent();
             case ObjectStmt.DropStmt drop -> drop.concurrent();
             default -> false;
@@ -223,10 +237,14 @@ final class StatementDispatcher {
     }
 
     private void checkAlone(String tag) {
-        if (context.block.isOpen() || context.isInImplicitBlock) {
+        if (context.block.isOpen() || (context.isInImplicitBlock && !context.isInside())) {
             throw new SqlException(
                     SqlState.ACTIVE_SQL_TRANSACTION,
                     tag + " cannot run inside a transaction block");
+        }
+        if (context.isInside()) {
+            throw new SqlException(
+                    SqlState.ACTIVE_SQL_TRANSACTION, tag + " cannot be executed from a function");
         }
     }
 }

@@ -11,15 +11,16 @@
 /// - Utility statements: the classes named `…Command` and `…Commands`, [FreshTable], [AlterNode].
 /// - Session state: [SessionContext], [SessionState], [SessionEnv], [SessionRole],
 ///   [InitialSettings], [SearchPath], [ReadMode], [TemporarySchema], [HeldAdvisoryLocks].
-/// - Transactions: [TransactionBlock], [Savepoint], [CommitWait], [LostCommitReport].
+/// - Transactions: [TransactionBlock], [Savepoint], [SessionPhases], [CommitWait],
+///   [LostCommitReport].
 /// - Calling functions: [SessionRoutineHost], [RoutineSessionState], [SuspendedQuery],
 ///   [BodyLocations].
 /// - LISTEN and NOTIFY: [ListenState], [NotificationBroadcast], [NotificationHub],
 ///   [NotificationQueue].
 /// - Interrupts: [Cancellation], [InterruptScope], [SessionSignals], [SessionWatchdog],
 ///   [LsnTimeline].
-/// - Monitoring: [SessionViews], [LockView], [SessionActivity], [StatementTimes],
-///   [DatabaseCounters], [MemberRows], [AuditedChange].
+/// - Monitoring: [SessionViews], [ProgressViews], [LockView], [SessionActivity], [StatementTimes],
+///   [DatabaseCounters], [CopyProgress], [MemberRows], [AuditedChange].
 @NullMarked
 package dev.mainstay.sql.session;
 

@@ -91,6 +91,8 @@ public final class SystemCatalog implements SystemTables {
                     "pg_stat_bgwriter",
                     "pg_stat_database",
                     "pg_stat_database_conflicts",
+                    "pg_stat_progress_copy",
+                    "pg_stat_progress_create_index",
                     "pg_stat_ssl",
                     "pg_stat_wal"
                 }) {

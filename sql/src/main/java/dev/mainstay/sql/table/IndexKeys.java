@@ -117,6 +117,11 @@ public class IndexKeys {
     /// An index entry. `isUnique`: no other row may have this key.
     record Entry(byte[] key, byte[] value, boolean isUnique) {}
 
+    /// Returns whether a stored value is that of a unique entry.
+    static boolean isUniqueEntry(byte[] value, int offset) {
+        return value[offset] == IN_VALUE;
+    }
+
     /// Returns the key of the row that an entry points to.
     ///
     /// @param rows the table's storage number

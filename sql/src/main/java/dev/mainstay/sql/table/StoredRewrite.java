@@ -12,6 +12,7 @@ import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.plan.RowRuleReader;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.ArrayList;
@@ -81,11 +82,23 @@ public final class StoredRewrite implements TableRewrite {
 
     /// Visits the newest version of every row. Each row gets a new array.
     private void forEach(Relation table, Execution execution, RowVisitor user) {
+        forEach(table, false, execution, user);
+    }
+
+    /// @param isOfSnapshot whether to visit the rows of the statement's snapshot instead
+    private void forEach(
+            Relation table, boolean isOfSnapshot, Execution execution, RowVisitor user) {
+        var progress = execution.env().session().progress();
         var layout = tables.layout(table, execution);
         var from = TableLayout.prefix(table.storage());
+        var to = IndexKeys.endOfPrefix(from);
+        var transaction = execution.transaction();
         try (KeyCursor rows =
-                execution.transaction().scanNewest(from, IndexKeys.endOfPrefix(from))) {
+                isOfSnapshot
+                        ? transaction.scan(from, to, false)
+                        : transaction.scanNewest(from, to)) {
             while (rows.next()) {
+                progress.add(Progress.Counter.TUPLES_DONE, 1);
                 execution.checkCancelled();
                 @Nullable Object[] row = new @Nullable Object[layout.codec().columns()];
                 layout.codec().decodeAll(rows.key(), rows.value(), rows.valueOffset(), row);
@@ -116,6 +129,7 @@ public final class StoredRewrite implements TableRewrite {
             var transaction = context.transaction();
             forEach(
                     table,
+                    !index.isValid(),
                     execution,
                     (key, row) -> {
                         if (!entries.covers(row)) {

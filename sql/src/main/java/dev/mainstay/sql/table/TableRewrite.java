@@ -21,7 +21,8 @@ public interface TableRewrite {
     void begin(Transaction transaction, int storage);
 
     /// Builds the entries of a new index. Throws 23505 `could not create unique index "…"` for
-    /// duplicates.
+    /// duplicates. An index that is not valid yet is built from the statement's snapshot, since the
+    /// table's writers go on.
     void fill(Context context, Relation table, Relation.Index index);
 
     /// Returns whether every row has the same key in an index and in another version of that index.

@@ -38,6 +38,7 @@ final class TableWriter {
 
     private final @Nullable IndexEntryBuilder primary;
     private final List<IndexEntryBuilder> entries = new ArrayList<>();
+    private final List<InvalidIndex> invalid = new ArrayList<>(0);
     private final Evaluator[] generated;
     private final int[] generatedColumns;
     private final List<Check> checks = new ArrayList<>();
@@ -71,7 +72,12 @@ final class TableWriter {
                         ? null
                         : new IndexEntryBuilder(layout.primary(), rules, execution);
         for (var keys : layout.secondary()) {
-            entries.add(new IndexEntryBuilder(keys, rules, execution));
+            var builder = new IndexEntryBuilder(keys, rules, execution);
+            if (keys.index().isValid() || keys.index().isDeferrable()) {
+                entries.add(builder);
+            } else {
+                invalid.add(new InvalidIndex(layout, builder, execution));
+            }
         }
         generated = new Evaluator[rules.generated().size()];
         generatedColumns = new int[generated.length];
@@ -195,6 +201,9 @@ final class TableWriter {
     /// Inserts a row that has passed [#complete].
     void insert(@Nullable Object[] row) {
         var key = storeNewRow(row);
+        for (var index : invalid) {
+            index.insert(key, row);
+        }
         checkViews(row);
         counts.add(Kind.INSERTED);
         foreignKeys.inserted(layout, row);
@@ -352,10 +361,16 @@ final class TableWriter {
                 }
             }
         }
+        for (var index : invalid) {
+            var clash = index.findConflict(row, indexes, lock);
+            if (clash != null) {
+                return clash;
+            }
+        }
         return null;
     }
 
-    private static boolean isArbiter(IndexEntryBuilder builder, List<Integer> indexes) {
+    static boolean isArbiter(IndexEntryBuilder builder, List<Integer> indexes) {
         var index = builder.keys().index();
         return index.isUnique() && (indexes.isEmpty() || indexes.contains(index.oid()));
     }
@@ -381,6 +396,9 @@ final class TableWriter {
         transaction.put(newKey, layout.codec().encode(now));
         for (var builder : entries) {
             replace(builder, key, before, newKey, now);
+        }
+        for (var index : invalid) {
+            index.update(key, before, newKey, now);
         }
         checkViews(now);
         foreignKeys.updated(layout, before, now);
@@ -438,6 +456,9 @@ final class TableWriter {
             if (builder.covers(row)) {
                 transaction.delete(builder.keys().entry(builder.values(row), key).key());
             }
+        }
+        for (var index : invalid) {
+            index.delete(key, row);
         }
         foreignKeys.deleted(layout, row);
         if (triggers != null) {

@@ -13,6 +13,7 @@
 ///   [DeferrableKeys], [ConstraintViolations], [CurrentTables].
 /// - Triggers: [TableTriggers], [TransitionRows].
 /// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader].
+/// - For concurrent index builds: [InvalidIndex], [IndexValidation].
 /// - For monitoring: [TableCounts], [StoredSizes], [RowChangeTexts].
 @NullMarked
 package dev.mainstay.sql.table;

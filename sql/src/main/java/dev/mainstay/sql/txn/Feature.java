@@ -24,6 +24,12 @@ public enum Feature {
     ENUM_FRACTIONS(3, "another enum label in this place"),
     /// A transaction of any size, whose writes are replicated ahead of its commit as intents.
     LARGE_TRANSACTIONS(3, "a transaction of this size"),
+
+    /// Writers maintain an incomplete index, and the leader can wait for a table's lock holders.
+    CONCURRENT_INDEXES(3, "a concurrent index build"),
+
+    /// Statistics name the storage that they describe, and record automatic runs of ANALYZE.
+    AUTO_ANALYZE(3, "automatic ANALYZE"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

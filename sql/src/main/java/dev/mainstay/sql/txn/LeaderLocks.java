@@ -270,10 +270,16 @@ public final class LeaderLocks {
         /// Takes a lock without waiting. Returns false if it would have to wait for anything.
         public boolean takeNow(LockRequest request) {
             checkNotLost();
-            return !isHeldBack(request) && acquire(request, false, 0);
+            return !isHeldBack(request)
+                    && !request.isWaitForHolders()
+                    && acquire(request, false, 0);
         }
 
         private boolean acquire(LockRequest request, boolean isWaiting, long timeoutNanos) {
+            if (request.isWaitForHolders() && isWaiting) {
+                // Later holders must see what the waiting session has committed on another node.
+                store.catchUp();
+            }
             isWriting |= !request.isForReading();
             boolean isGranted = table.acquire(owner, request, isWaiting, timeoutNanos);
             // When the term ends, a holder leaves this table and keeps its lock at the next leader.

@@ -28,6 +28,10 @@ public final class SessionLocks {
 
     private final OwnedLocks onNode;
 
+    /// The table lock of a statement that runs as several transactions. It only keeps other DDL
+    /// away, and no commit depends on it.
+    final OwnedLocks tables;
+
     /// Held while the locks change, since a delayed unlock runs on another thread.
     private final ReentrantLock use = new ReentrantLock();
 
@@ -61,6 +65,12 @@ public final class SessionLocks {
         this.processId = processId;
         inCluster = new OwnedLocks(owners, processId, false);
         onNode = new OwnedLocks(owners, processId, true);
+        tables = new OwnedLocks(owners, processId, false);
+    }
+
+    /// Releases the locks of [TablesInUse#lockForSession].
+    public void releaseTables() {
+        tables.release();
     }
 
     int processId() {
@@ -212,11 +222,13 @@ public final class SessionLocks {
     public void cancel() {
         inCluster.cancel();
         onNode.cancel();
+        tables.cancel();
     }
 
-    /// Returns the advisory lock that the session waits for, or null. Any thread.
+    /// Returns the session-level lock that the session waits for, or null. Any thread.
     public @Nullable LockStatus awaited() {
         var awaited = inCluster.awaited();
+        awaited = awaited != null ? awaited : tables.awaited();
         return awaited != null ? awaited : onNode.awaited();
     }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashMap;
@@ -55,6 +56,33 @@ public final class TablesInUse {
             renew(descriptor);
         }
         return true;
+    }
+
+    /// Locks a table beyond the end of this transaction, until [SessionLocks#releaseTables].
+    ///
+    /// @param timeoutMillis 0 for no limit
+    public void lockForSession(int relation, int mode, long timeoutMillis) {
+        var held = transaction.session.tables;
+        if (held.hasLost()) {
+            held.release();
+        }
+        held.setTimeout(LockTable.nanos(timeoutMillis));
+        held.beginStatement();
+        transaction.checkCancelled();
+        held.take(LockRequest.ofTable(relation, mode), LockWait.BLOCK);
+    }
+
+    public void releaseSessionLocks() {
+        transaction.session.releaseTables();
+    }
+
+    /// Waits until the transactions that have locked a table so far have ended.
+    ///
+    /// @param mode [TableLockMode#AWAIT_WRITERS] or [TableLockMode#AWAIT_ALL]
+    public void awaitHolders(int relation, int mode) {
+        var request = LockRequest.ofTable(relation, mode);
+        transaction.checkCancelled();
+        locks.passThrough(request.key(), () -> locks.take(request, LockWait.BLOCK));
     }
 
     /// Has the leader renew a descriptor (see [DescriptorRenewals]), and keeps the new revision

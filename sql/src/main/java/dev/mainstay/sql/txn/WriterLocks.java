@@ -61,6 +61,13 @@ public final class WriterLocks {
         return true;
     }
 
+    /// Locks an index entry, however often the entry has changed since the snapshot. Returns false
+    /// only with [LockWait#NEVER].
+    public boolean lockNewest(byte[] key, LockWait wait) {
+        transaction.checkCancelled();
+        return locks.take(new LockRequest(Key.wrap(key), RowLockMode.UPDATE.mode()), wait);
+    }
+
     /// Waits for a transaction that writes the row which has a wanted unique key. Unlike
     /// [Transaction#awaitLock], this does not fail if the row is gone by then.
     public void awaitOwnerOfKey(byte[] row, RowLockMode strength) {

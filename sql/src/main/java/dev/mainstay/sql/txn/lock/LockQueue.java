@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Condition;
+import org.jspecify.annotations.Nullable;
 
 /// The holders of one key and the requests that wait for it, in order. Guarded by the monitor of
 /// its [LockTable].
@@ -30,11 +31,15 @@ final class LockQueue {
         final long sinceMillis = System.currentTimeMillis();
         boolean isGranted;
 
+        /// The owners for which a [LockRequest#isWaitForHolders] waits; null for other requests.
+        private @Nullable List<Owner> awaited;
+
         Waiter(Owner owner, LockRequest request, LockQueue queue, Condition wakeUp) {
             this.owner = owner;
             this.request = request;
             this.queue = queue;
             this.wakeUp = wakeUp;
+            awaited = request.isWaitForHolders() ? blockingHolders() : null;
         }
 
         /// Returns the other owners that hold a conflicting mode.
@@ -45,11 +50,17 @@ final class LockQueue {
                     found.add(other);
                 }
             });
+            if (awaited != null) {
+                found.retainAll(awaited);
+            }
             return found;
         }
 
         /// Returns the conflicting requests ahead of this one in the queue.
         List<Waiter> blockingWaiters() {
+            if (awaited != null) {
+                return List.of();
+            }
             return queue.waiters.subList(0, queue.waiters.indexOf(this)).stream()
                     .filter(other -> (request.conflicts() & other.request.bit()) != 0)
                     .toList();

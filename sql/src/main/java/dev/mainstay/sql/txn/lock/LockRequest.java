@@ -24,7 +24,10 @@ public record LockRequest(Key key, int mode) {
         bits(3, 4, 6, 7, 8),
         bits(3, 4, 5, 6, 7, 8),
         bits(2, 3, 4, 5, 6, 7, 8),
-        bits(1, 2, 3, 4, 5, 6, 7, 8)
+        bits(1, 2, 3, 4, 5, 6, 7, 8),
+        // The session that waits for holders has mode 4 itself.
+        bits(3, 6, 7, 8),
+        bits(1, 2, 3, 5, 6, 7, 8)
     };
 
     /// The conflict matrix of row locks.
@@ -69,6 +72,11 @@ public record LockRequest(Key key, int mode) {
     /// Whether this is the lock that every reader of a table takes.
     public boolean isForReading() {
         return isTable() && mode == TableLockMode.ACCESS_SHARE;
+    }
+
+    /// Whether the request only waits for the present holders: see [TableLockMode#AWAIT_WRITERS].
+    public boolean isWaitForHolders() {
+        return isTable() && mode >= TableLockMode.AWAIT_WRITERS;
     }
 
     public int bit() {

@@ -11,15 +11,18 @@ import java.util.List;
 public record LockStatus(int session, LockRequest request, long sinceMillis) {
     /// Adds a held lock for each of `modes`.
     public static void addHeld(List<LockStatus> shown, int session, Key key, int modes) {
-        for (int rest = modes; rest != 0; rest &= rest - 1) {
+        int held = modes & ((1 << TableLockMode.AWAIT_WRITERS) - 1);
+        for (int rest = held; rest != 0; rest &= rest - 1) {
             var request = new LockRequest(key, Integer.numberOfTrailingZeros(rest));
             shown.add(new LockStatus(session, request, 0));
         }
     }
 
-    /// Returns the oid of the locked table; 0 for other locks.
+    /// Returns the oid of the locked table; 0 for other locks, and for a wait for holders.
     public int relation() {
-        return request.isTable() ? ByteBuffer.wrap(request.key().bytes()).getInt(1) : 0;
+        return request.isTable() && !request.isWaitForHolders()
+                ? ByteBuffer.wrap(request.key().bytes()).getInt(1)
+                : 0;
     }
 
     public boolean isAdvisory() {

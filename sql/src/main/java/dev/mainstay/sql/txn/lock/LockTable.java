@@ -64,6 +64,9 @@ public final class LockTable {
         monitor.lock();
         try {
             checkOpen(owner);
+            if (request.isWaitForHolders()) {
+                return awaitHolders(owner, request, isWaiting, timeoutNanos);
+            }
             var queue = queues.computeIfAbsent(request.key(), LockQueue::new);
             // As in PostgreSQL, a NOWAIT request for a new mode does not overtake waiters.
             boolean mayPass =
@@ -86,6 +89,26 @@ public final class LockTable {
         }
     }
 
+    private boolean awaitHolders(
+            Owner owner, LockRequest request, boolean isWaiting, long timeoutNanos) {
+        // A holder from the previous term that has not reclaimed its lock is not waited for, so it
+        // must not get the lock back.
+        boolean isForAll = request.mode() == TableLockMode.AWAIT_ALL;
+        remember(
+                request.key(),
+                1 << (isForAll ? TableLockMode.ACCESS_EXCLUSIVE : TableLockMode.SHARE));
+        var queue = queues.get(request.key());
+        if (queue == null || queue.isFree(owner, request.conflicts())) {
+            return true;
+        }
+        if (isWaiting) {
+            var waiter = new Waiter(owner, request, queue, monitor.newCondition());
+            queue.waiters.add(waiter);
+            await(waiter, timeoutNanos);
+        }
+        return isWaiting;
+    }
+
     private static void checkOpen(Owner owner) {
         if (owner.isReleased) {
             throw new LockOwner.LostException();
@@ -95,8 +118,12 @@ public final class LockTable {
     private void grant(LockQueue queue, Owner owner, LockRequest request) {
         owner.held.add(queue);
         queue.add(owner, request.bit());
+        remember(queue.key, request.bit());
+    }
+
+    private void remember(Key key, int modes) {
         if (history != null) {
-            history.merge(queue.key, request.bit(), (a, b) -> a | b);
+            history.merge(key, modes, (a, b) -> a | b);
             history = history.size() > HISTORY_MAX ? null : history;
         }
     }
@@ -179,7 +206,13 @@ public final class LockTable {
         for (var waiters = queue.waiters.iterator(); waiters.hasNext(); ) {
             var waiter = waiters.next();
             int conflicts = waiter.request.conflicts();
-            if ((blocked & conflicts) == 0 && queue.isFree(waiter.owner, conflicts)) {
+            if (waiter.request.isWaitForHolders()) {
+                if (waiter.blockingHolders().isEmpty()) {
+                    waiters.remove();
+                    waiter.isGranted = true;
+                    endWait(waiter);
+                }
+            } else if ((blocked & conflicts) == 0 && queue.isFree(waiter.owner, conflicts)) {
                 waiters.remove();
                 grant(queue, waiter.owner, waiter.request);
                 waiter.isGranted = true;

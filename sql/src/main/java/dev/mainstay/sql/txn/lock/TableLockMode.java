@@ -11,5 +11,12 @@ public final class TableLockMode {
     public static final int EXCLUSIVE = 7;
     public static final int ACCESS_EXCLUSIVE = 8;
 
+    /// Waits for the transactions that may write the table now, like PostgreSQL's `WaitForLockers`.
+    /// The request delays nobody, ignores later holders, and is never held.
+    public static final int AWAIT_WRITERS = 9;
+
+    /// Like [#AWAIT_WRITERS], but also waits for the table's readers.
+    public static final int AWAIT_ALL = 10;
+
     private TableLockMode() {}
 }

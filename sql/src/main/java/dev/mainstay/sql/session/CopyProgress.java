@@ -1,0 +1,45 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.copy.CopySink;
+import dev.mainstay.sql.copy.CopySource;
+import dev.mainstay.sql.service.Progress;
+
+/// Counts the bytes and rows of one COPY for `pg_stat_progress_copy`, until it is closed.
+final class CopyProgress implements AutoCloseable {
+
+    private final Progress progress;
+
+    /// @param table 0 for a query
+    CopyProgress(Progress progress, boolean isFrom, int table) {
+        this.progress = progress;
+        progress.begin(new Progress.Task(isFrom ? "COPY FROM" : "COPY TO", table, 0, ""));
+    }
+
+    CopySource counted(CopySource source) {
+        return (into, from, length) -> {
+            int read = source.read(into, from, length);
+            progress.add(Progress.Counter.BYTES, Math.max(0, read));
+            return read;
+        };
+    }
+
+    CopySink counted(CopySink sink) {
+        return new CopySink() {
+            @Override
+            public void write(byte[] bytes, int from, int length) {
+                sink.write(bytes, from, length);
+                progress.add(Progress.Counter.BYTES, length);
+            }
+
+            @Override
+            public void end() {
+                sink.end();
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        progress.end();
+    }
+}

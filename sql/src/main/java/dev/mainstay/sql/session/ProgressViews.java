@@ -1,0 +1,77 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.service.Progress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Builds `pg_stat_progress_create_index` and `pg_stat_progress_copy` from this node's sessions.
+/// The store has no blocks, so the columns `blocks_*` count rows as `tuples_*` do.
+final class ProgressViews {
+
+    private final SessionContext context;
+
+    ProgressViews(SessionContext context) {
+        this.context = context;
+    }
+
+    List<Map<String, @Nullable Object>> rows(boolean isOfCopy) {
+        var rows = new ArrayList<Map<String, @Nullable Object>>();
+        for (var session : context.node.open()) {
+            var task = session.progress().task();
+            if (task == null || task.name().startsWith("COPY") != isOfCopy) {
+                continue;
+            }
+            var row = new HashMap<String, @Nullable Object>();
+            row.put("pid", session.processId());
+            row.put("datid", (long) BuiltInObjects.DATABASE);
+            row.put("datname", BuiltInObjects.DATABASE_NAME);
+            if (context.state.isMemberOf(SessionViews.READ_ALL_STATS)
+                    || context.state.isMemberOf(session.activity().role())) {
+                row.put("relid", Integer.toUnsignedLong(task.table()));
+                row.put("command", task.name());
+                row.putAll(isOfCopy ? ofCopy(session.progress()) : ofIndex(session, task));
+            }
+            rows.add(row);
+        }
+        return rows;
+    }
+
+    private static Map<String, Object> ofCopy(Progress progress) {
+        long excluded = progress.count(Progress.Counter.TUPLES_EXCLUDED);
+        return Map.of(
+                "type",
+                "PIPE",
+                "bytes_processed",
+                progress.count(Progress.Counter.BYTES),
+                "bytes_total",
+                0L,
+                "tuples_processed",
+                progress.count(Progress.Counter.TUPLES_DONE),
+                "tuples_excluded",
+                excluded);
+    }
+
+    private Map<String, Object> ofIndex(Session session, Progress.Task task) {
+        long done = session.progress().count(Progress.Counter.TUPLES_DONE);
+        // The total is an estimate.
+        long total = Math.max(done, session.progress().count(Progress.Counter.TUPLES_TOTAL));
+        var lockers = context.node.blockers(session.processId());
+        var row = new HashMap<String, Object>();
+        row.put("index_relid", Integer.toUnsignedLong(task.index()));
+        row.put("phase", task.phase());
+        row.put("lockers_total", (long) lockers.size());
+        row.put("lockers_done", 0L);
+        row.put("current_locker_pid", lockers.isEmpty() ? 0L : (long) lockers.getFirst());
+        row.put("blocks_total", total);
+        row.put("blocks_done", done);
+        row.put("tuples_total", total);
+        row.put("tuples_done", done);
+        row.put("partitions_total", 0L);
+        row.put("partitions_done", 0L);
+        return row;
+    }
+}

@@ -1,0 +1,275 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.StatementMemory;
+import dev.mainstay.sql.service.Progress;
+import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
+import dev.mainstay.statemachine.storage.ByteCursor;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Corrects an index that was built from a snapshot while its table's writers went on, like
+/// PostgreSQL's `validate_index`. It begins when all writers maintain the index ([InvalidIndex]).
+///
+/// It compares the snapshot of the build with a second one. Only two kinds of entries can be wrong:
+/// those of rows that differ between the snapshots, and those that writers have stored since the
+/// build. Both are found by sequential scans, and corrected in small transactions. The object spans
+/// these transactions, on one thread.
+public final class IndexValidation implements AutoCloseable {
+
+    private static final int BATCH = 500;
+
+    private static final int BATCH_BYTES = 1 << 20;
+
+    /// An entry that was wrong in the second snapshot.
+    ///
+    /// @param value null if the entry is stale
+    /// @param revision that of the stale entry, or that of the row whose entry is missing
+    private record Repair(
+            byte[] key, byte @Nullable [] value, boolean isUnique, byte[] row, long revision) {}
+
+    private final Database database;
+    private final ReadView built;
+    private final List<Repair> batch = new ArrayList<>();
+
+    /// No writer has stored an entry up to this revision.
+    private long builtRevision;
+
+    private @Nullable Scans scans;
+    private long batchBytes;
+
+    /// How many repairs of the batch the running transaction has made.
+    private int repaired;
+
+    /// The most repairs of the next transaction. It halves until a transaction commits, since a
+    /// writer of any of their rows causes a conflict.
+    private int limit = BATCH;
+
+    /// @param built the snapshot of the build, which this object closes
+    public IndexValidation(Database database, ReadView built) {
+        this.database = database;
+        this.built = built;
+    }
+
+    /// Records that all entries of the build are written, and that its commit comes next.
+    public void noteBuilt() {
+        try (var now = database.store().open()) {
+            builtRevision = now.position().revision();
+        }
+    }
+
+    public boolean hasBegun() {
+        return scans != null;
+    }
+
+    /// Finds wrong entries and corrects some in the context's transaction. If the transaction does
+    /// not commit, the next call corrects the same ones.
+    public void repairSome(TableRewrite.Context context, Relation table, Relation.Index index) {
+        var env = context.env();
+        var memory = StatementMemory.of(String.valueOf(env.setting("work_mem")));
+        var tables = new StoredTables(database);
+        try (var execution =
+                new Execution(
+                        env, context.transaction(), tables, new @Nullable Object[0], memory)) {
+            var layout = tables.layout(table, execution);
+            var rules = env.engine().tableRules().of(table);
+            var builder = new IndexEntryBuilder(layout.keys(index.oid()), rules, execution);
+            var entries = new InvalidIndex(layout, builder, execution);
+            var progress = env.session().progress();
+            if (scans == null) {
+                scans = new Scans(table, index);
+                progress.add(Progress.Counter.TUPLES_TOTAL, env.engine().sizes().liveRows(table));
+            }
+            while (batch.size() < BATCH
+                    && batchBytes < BATCH_BYTES
+                    && scans.step(entries, progress)) {
+                execution.checkCancelled();
+            }
+            context.transaction().readSet().expectCurrent(table.key().bytes());
+            repaired = 0;
+            int count = Math.min(batch.size(), limit);
+            limit = Math.ceilDiv(limit, 2);
+            while (repaired < count
+                    && repair(batch.get(repaired), entries, context.transaction())) {
+                repaired++;
+            }
+        }
+    }
+
+    /// Records that the transaction of [#repairSome] has committed. Returns false if the index is
+    /// now complete.
+    public boolean advance() {
+        boolean hadWork = !batch.isEmpty();
+        limit = Math.min(BATCH, 4 * limit);
+        batch.subList(0, repaired).clear();
+        batchBytes = batch.stream().mapToLong(repair -> repair.key.length).sum();
+        return hadWork;
+    }
+
+    /// Returns false if the entry must wait for the next transaction.
+    private boolean repair(Repair repair, InvalidIndex entries, Transaction transaction) {
+        // Waiting while it holds other locks could draw a writer into a deadlock.
+        var wait = repaired == 0 ? LockWait.BLOCK : LockWait.NEVER;
+        if (repair.isUnique) {
+            if (!transaction.writerLocks().lockNewest(repair.key, wait)) {
+                return false;
+            }
+            entries.reconcile(repair.key, repair.row);
+            return true;
+        }
+        // A writer that has changed the row or the entry since has corrected the entry too.
+        var witness = repair.value == null ? repair.key : repair.row;
+        var newest = transaction.getNewest(witness);
+        if (newest != null && newest.revision() == repair.revision) {
+            transaction.readSet().expectRevision(witness, repair.revision);
+            if (repair.value == null) {
+                transaction.delete(repair.key);
+            } else {
+                transaction.put(repair.key, repair.value);
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public void close() {
+        try (built) {
+            if (scans != null) {
+                scans.close();
+            }
+        }
+    }
+
+    /// The scans of the rows in both snapshots, and then of the entries in the second one.
+    private final class Scans {
+
+        private final ReadView now = database.store().open();
+        private final int storage;
+        private final ByteCursor oldRows;
+        private final ByteCursor newRows;
+        private final ByteCursor stored;
+
+        /// The revision of the build's commit, which wrote the descriptor and some entries.
+        private final long commitRevision;
+
+        private boolean hasOld;
+        private boolean hasNew;
+        private boolean hasEntries = true;
+
+        Scans(Relation table, Relation.Index index) {
+            storage = table.storage();
+            oldRows = scan(built, storage);
+            newRows = scan(now, storage);
+            stored = scan(now, index.storage());
+            commitRevision = revision(Objects.requireNonNull(now.record(table.key().bytes())));
+            hasOld = oldRows.next();
+            hasNew = newRows.next();
+        }
+
+        private static ByteCursor scan(ReadView view, int number) {
+            var prefix = TableLayout.prefix(number);
+            return view.records(prefix, IndexKeys.endOfPrefix(prefix), false);
+        }
+
+        private static long revision(byte[] record) {
+            return VersionRecords.modRevision(record);
+        }
+
+        /// Examines one row or entry. Returns false at the end.
+        boolean step(InvalidIndex entries, Progress progress) {
+            if (hasOld || hasNew) {
+                compareRow(entries, progress);
+                return true;
+            }
+            hasEntries = hasEntries && stored.next();
+            if (hasEntries) {
+                var record = stored.value();
+                if (revision(record) > builtRevision && revision(record) != commitRevision) {
+                    checkStored(stored.key(), record, entries);
+                }
+            }
+            return hasEntries;
+        }
+
+        private void compareRow(InvalidIndex entries, Progress progress) {
+            int order =
+                    !hasOld
+                            ? 1
+                            : !hasNew ? -1 : Arrays.compareUnsigned(oldRows.key(), newRows.key());
+            boolean isChanged =
+                    order != 0 || revision(oldRows.value()) != revision(newRows.value());
+            if (order <= 0) {
+                var old = isChanged ? entry(oldRows.key(), oldRows.value(), entries) : null;
+                var record = old == null ? null : now.record(old.key());
+                if (old != null && record != null) {
+                    checkStored(old.key(), record, entries);
+                }
+                hasOld = oldRows.next();
+            }
+            if (order >= 0) {
+                if (isChanged) {
+                    checkPresent(newRows.key(), newRows.value(), entries);
+                }
+                progress.add(Progress.Counter.TUPLES_DONE, 1);
+                hasNew = newRows.next();
+            }
+        }
+
+        private IndexKeys.@Nullable Entry entry(byte[] key, byte[] record, InvalidIndex entries) {
+            return entries.entry(key, entries.decode(key, record, VersionRecords.SQL_HEADER));
+        }
+
+        private byte[] rowOf(byte[] entryKey, byte[] record) {
+            return IndexKeys.rowKey(storage, entryKey, record, VersionRecords.SQL_HEADER);
+        }
+
+        /// Queues the removal of a stored entry if its row does not account for it.
+        private void checkStored(byte[] key, byte[] record, InvalidIndex entries) {
+            var rowKey = rowOf(key, record);
+            var row = now.record(rowKey);
+            var right = row == null ? null : entry(rowKey, row, entries);
+            if (right == null || !Arrays.equals(right.key(), key)) {
+                boolean isUnique = IndexKeys.isUniqueEntry(record, VersionRecords.SQL_HEADER);
+                add(new Repair(key, null, isUnique, rowKey, revision(record)));
+            }
+        }
+
+        /// Queues the entry of a row if the index lacks it.
+        private void checkPresent(byte[] key, byte[] row, InvalidIndex entries) {
+            var entry = entry(key, row, entries);
+            if (entry != null) {
+                var record = now.record(entry.key());
+                if (record == null || !Arrays.equals(key, rowOf(entry.key(), record))) {
+                    add(
+                            new Repair(
+                                    entry.key(),
+                                    entry.value(),
+                                    entry.isUnique(),
+                                    key,
+                                    revision(row)));
+                }
+            }
+        }
+
+        private void add(Repair repair) {
+            batch.add(repair);
+            batchBytes += repair.key.length;
+        }
+
+        void close() {
+            try (now;
+                    oldRows;
+                    newRows) {
+                stored.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.service.OneNodeCluster;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.table.TableLayout;
+import dev.mainstay.sql.txn.MemoryReplica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Concurrent index builds beside writers on two nodes. `isolation/concurrent-indexes.txt` compares
+/// the waits and errors with PostgreSQL's. `-Dbuilds=300` runs for longer.
+class ConcurrentIndexesTest {
+
+    private static final int BUILDS = Integer.getInteger("builds", 8);
+
+    /// The definition of an index, and a condition that its entries answer.
+    private record Definition(String create, String where) {}
+
+    private static final List<Definition> INDEXES =
+            List.of(
+                    new Definition("create index concurrently i on t (v)", "v >= 0"),
+                    new Definition("create unique index concurrently i on t (u)", "u >= 0"),
+                    new Definition(
+                            "create index concurrently i on t ((v + u)) where v < 5",
+                            "v + u >= 0 and v < 5"),
+                    new Definition(
+                            "create unique index concurrently i on t ((-u)) where v > 2",
+                            "-u <= 0 and v > 2"));
+
+    private interface Client {
+        String ask(String text);
+    }
+
+    private final MemoryReplica first = new MemoryReplica();
+    private final MemoryReplica second = new MemoryReplica(first).standby();
+    private final List<Sessions> nodes = List.of(node(first, 0), node(second, 1));
+    private final List<Session> open = new ArrayList<>();
+
+    private static Sessions node(MemoryReplica replica, int number) {
+        var database = replica.newDatabase();
+        var engine = new SqlEngine(database, new OneNodeCluster());
+        return new Sessions(database, new CatalogStore(), engine, number, 10);
+    }
+
+    private Client connect(int node) {
+        var client = new TextClient();
+        var session = nodes.get(node).open(new Login("postgres", true, "postgres"), client);
+        open.add(session);
+        client.ask(session, "set ha.route = leader");
+        return text -> client.ask(session, text);
+    }
+
+    @AfterEach
+    void close() {
+        open.forEach(Session::close);
+        nodes.forEach(Sessions::close);
+    }
+
+    @Test
+    void indexEqualsTable_afterBuildsBesideWriters_andChangesOfLeader() {
+        var admins = List.of(connect(0), connect(1));
+        var admin = admins.getFirst();
+        // `u` is unique without the index under test, so no build meets a duplicate.
+        admin.ask(
+                "create table t (id int primary key, v int, u int, guard int unique, check (guard ="
+                        + " u))");
+        admin.ask("insert into t select i, i % 9, i, i from generate_series(1, 150) i");
+        var isOver = new AtomicBoolean();
+        var writers = new ArrayList<CompletableFuture<Void>>();
+        for (int i = 0; i < 3; i++) {
+            var writer = connect(i % 2);
+            var random = new Random(i);
+            writers.add(
+                    CompletableFuture.runAsync(
+                            () -> write(writer, random, isOver),
+                            work -> Thread.ofPlatform().start(work)));
+        }
+        try {
+            for (int i = 0; i < BUILDS; i++) {
+                var index = INDEXES.get(i % INDEXES.size());
+                var builder = admins.get(i / INDEXES.size() % 2);
+                assertThat(builder.ask(index.create)).isEqualTo("CREATE INDEX\n");
+                compare(admin, index);
+                var handOver = CompletableFuture.runAsync(this::changeLeader);
+                assertThat(builder.ask("reindex index concurrently i")).isEqualTo("REINDEX\n");
+                handOver.join();
+                compare(admin, index);
+                assertThat(builder.ask("drop index concurrently i")).isEqualTo("DROP INDEX\n");
+            }
+        } finally {
+            isOver.set(true);
+            writers.forEach(CompletableFuture::join);
+        }
+    }
+
+    @Test
+    void aTimeout_leavesAnInvalidIndex_andFreesTheTable() {
+        var writer = connect(0);
+        var builder = connect(1);
+        var flags = "select indisready, indisvalid from pg_index where indrelid = 't'::regclass";
+        writer.ask("create table t (v int)");
+        writer.ask("begin; insert into t values (1)");
+        builder.ask("set lock_timeout = 1");
+        assertThat(builder.ask("create index concurrently i on t (v)")).startsWith("! 55P03");
+        assertThat(writer.ask("commit; " + flags)).contains("f|f");
+        assertThat(writer.ask("reindex index i; " + flags)).contains("t|t");
+    }
+
+    private void changeLeader() {
+        boolean isFirst = first.term() != 0;
+        (isFirst ? second : first).setStandby(false);
+        (isFirst ? first : second).setStandby(true);
+    }
+
+    private static void write(Client session, Random random, AtomicBoolean isOver) {
+        while (!isOver.get()) {
+            var text = new StringBuilder();
+            for (int i = random.nextInt(3); i >= 0; i--) {
+                int id = random.nextInt(200);
+                int other = random.nextInt(300);
+                var u = other < 20 ? "null" : Integer.toString(other);
+                text.append(
+                        switch (random.nextInt(5)) {
+                            case 0 -> "delete from t where id = %d;".formatted(id);
+                            case 1 -> "update t set v = %d where id = %d;".formatted(other % 9, id);
+                            case 2 ->
+                                    "update t set u = %s, guard = %s where id = %d;"
+                                            .formatted(u, u, id);
+                            case 3 ->
+                                    "update t set id = %d where id = %d;"
+                                            .formatted(other % 200, id);
+                            default ->
+                                    "insert into t values (%d, %d, %s, %s) on conflict do nothing;"
+                                            .formatted(id, other % 9, u, u);
+                        });
+            }
+            assertThat(session.ask(text.toString()))
+                    .doesNotContainPattern("! (?!23505.*\"t_|40P01|40001)");
+        }
+    }
+
+    /// Compares the rows that the index finds, and the number of its entries, with the table.
+    private void compare(Client admin, Definition index) {
+        var query = "select string_agg(t::text, ' ' order by id + 0) from t where ";
+        admin.ask("begin isolation level repeatable read; set local enable_seqscan = off");
+        assertThat(admin.ask("explain " + query + index.where)).contains("using i on t");
+        assertThat(admin.ask(query + index.where))
+                .isEqualTo(admin.ask(query + "coalesce(" + index.where + ", false)"));
+        admin.ask("commit");
+        assertThat(admin.ask("begin; lock t in share mode")).doesNotContain("!");
+        var partial = index.create.indexOf(" where ");
+        var rows =
+                admin.ask(
+                        "select count(*) from t"
+                                + (partial < 0 ? "" : index.create.substring(partial)));
+        var storage = admin.ask("select relfilenode from pg_class where relname = 'i'");
+        assertThat(rows).startsWith(keys(Integer.parseInt(storage.split("\n", 2)[0])) + "\n");
+        admin.ask("commit");
+    }
+
+    private int keys(int storage) {
+        int count = 0;
+        try (var view = first.open();
+                var keys =
+                        view.records(
+                                TableLayout.prefix(storage),
+                                TableLayout.prefix(storage + 1),
+                                false)) {
+            while (keys.next()) {
+                count++;
+            }
+        }
+        return count;
+    }
+}
