@@ -56,6 +56,7 @@ final class ReindexAndCluster {
             if (tables.size() > 1) {
                 transaction.rollbackTo(mark);
             }
+            transaction.release(mark);
         }
         return locked;
     }

@@ -27,6 +27,7 @@ import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Recency;
@@ -149,6 +150,8 @@ public final class SqlServer implements AutoCloseable {
                 new AsyncCommitTracker(gateway, identity.directory().resolve("promised"));
         var timeout = config.limits().requestTimeout();
         var store = new GatewayStore(gateway, formats, dependencies.link, asyncCommits, timeout);
+        TempFile.useDirectory(
+                identity.directory().resolve("temp"), config.raft().diskReserveBytes());
         var database = new Database(store);
         var eventLog = new EventLog(gateway, dependencies.silentMillis, dependencies.offer);
         var digestCheck = new DigestCheck(gateway, dependencies.renew);

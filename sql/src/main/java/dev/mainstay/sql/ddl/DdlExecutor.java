@@ -61,6 +61,7 @@ public final class DdlExecutor {
             var ddl = new DdlStatement(context, editor);
             try {
                 long rows = work.applyAsLong(ddl);
+                transaction.release(mark);
                 transaction.nextCommand();
                 ddl.sendNotices();
                 return rows;

@@ -368,9 +368,8 @@ final class TransactionBlock {
     void release(String name) {
         int index = find(name);
         modes = savepoints.get(index).modes();
-        while (savepoints.size() > index) {
-            savepoints.removeLast();
-        }
+        transaction().release(savepoints.get(index).mark());
+        savepoints.subList(index, savepoints.size()).clear();
     }
 
     /// Executes ROLLBACK TO. Returns the number of portals at the savepoint; the caller closes

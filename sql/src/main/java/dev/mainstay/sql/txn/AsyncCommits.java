@@ -69,6 +69,7 @@ final class AsyncCommits {
         if (author != null
                 && term != 0
                 && fenced.lockTerm() == term
+                && fenced.spilled() == null
                 && cannotConflict(transaction, fenced)) {
             var slot = window.enter(size(fenced), System.nanoTime());
             if (slot != null) {

@@ -2,7 +2,6 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -23,6 +22,7 @@ public final class Database {
     private static final long MOVES_PAUSE_NANOS = 30_000_000_000L;
 
     private final ReplicatedStore store;
+    private final long heapLimit;
     private final LeaderLocks locks;
     private final LocalLockOwners owners;
     private final IdempotentAttempts attempts;
@@ -44,6 +44,12 @@ public final class Database {
     private record Block(long next, long end, long size) {}
 
     public Database(ReplicatedStore store) {
+        this(store, Transaction.HEAP_BYTES);
+    }
+
+    /// @param heapLimit see [Transaction#HEAP_BYTES]
+    Database(ReplicatedStore store, long heapLimit) {
+        this.heapLimit = heapLimit;
         this.store = store;
         owners = new LocalLockOwners(store);
         locks = owners.locks();
@@ -65,14 +71,11 @@ public final class Database {
 
     public Transaction begin(
             Isolation isolation, boolean isReadOnly, long lockTimeoutMillis, SessionLocks session) {
-        return new Transaction(
-                store,
-                ids::begin,
-                owners,
-                session,
-                isolation,
-                isReadOnly,
-                LockTable.nanos(lockTimeoutMillis));
+        var transaction =
+                new Transaction(
+                        store, ids::begin, owners, session, isolation, isReadOnly, heapLimit);
+        transaction.setLockTimeout(lockTimeoutMillis);
+        return transaction;
     }
 
     /// Creates the lock state of a new session, which must close it when it ends.

@@ -74,13 +74,7 @@ public final class LeaderSnapshots {
             return effects;
         }
         if (effects.lockTerm() == 0 && store.term() == assumed.term) {
-            return new Effects(
-                    effects.id(),
-                    effects.readAt(),
-                    assumed.term,
-                    effects.writes(),
-                    effects.expects(),
-                    effects.ranges());
+            return effects.under(effects.id(), assumed.term);
         }
         checkCatalog(assumed);
         return effects;

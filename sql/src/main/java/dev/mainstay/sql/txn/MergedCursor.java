@@ -1,10 +1,11 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.sql.txn.WriteBuffer.Written;
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.spill.SpillCursor;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import java.util.Arrays;
-import java.util.Map;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Merges stored rows with a transaction's own writes. The own writes are looked up again at each
@@ -14,14 +15,13 @@ final class MergedCursor implements KeyCursor {
     private static final byte[] NOTHING = {};
 
     private final ByteCursor stored;
-    private final WriteBuffer buffer;
-    private final int command;
+    private final SpillCursor own;
+    private final LongPredicate isVisible;
     private final boolean isDescending;
-    private final byte @Nullable [] end;
+    private Runnable onClose = () -> {};
 
     private byte @Nullable [] storedKey;
-    private byte[] place;
-    private boolean isPlaceIncluded;
+
     private byte[] key = NOTHING;
     private byte[] value = NOTHING;
     private int offset;
@@ -35,14 +35,16 @@ final class MergedCursor implements KeyCursor {
             byte @Nullable [] to,
             boolean isDescending) {
         this.stored = stored;
-        this.buffer = buffer;
-        this.command = command;
+        own = buffer.cursor(from, to, isDescending);
+        isVisible = WriteBuffer.writtenBefore(command);
         this.isDescending = isDescending;
-        // A descending scan begins below its exclusive upper bound.
-        place = isDescending ? (to == null ? new byte[] {(byte) 0xFF} : to) : from;
-        isPlaceIncluded = !isDescending;
-        end = isDescending ? from : to;
         step();
+    }
+
+    /// Sets an action for [#close].
+    MergedCursor onClose(Runnable action) {
+        onClose = action;
+        return this;
     }
 
     private void step() {
@@ -52,17 +54,16 @@ final class MergedCursor implements KeyCursor {
     @Override
     public boolean next() {
         while (true) {
-            var own = nextOwn();
-            int order = order(own == null ? null : own.getKey());
-            if (order > 0 || own == null) {
+            var ownKey = own.peek();
+            int order = order(ownKey);
+            if (order > 0 || ownKey == null) {
                 if (storedKey == null) {
                     return false;
                 }
                 return takeStored(storedKey);
             }
-            place = own.getKey();
-            isPlaceIncluded = false;
-            var seen = own.getValue().seenBy(command);
+            Interrupts.check();
+            var seen = own.take(ownKey, isVisible);
             if (seen == null) {
                 // The write is not visible to this command yet, so the stored row counts, if there
                 // is one.
@@ -75,7 +76,7 @@ final class MergedCursor implements KeyCursor {
                 step();
             }
             if (seen.value() != null) {
-                key = place;
+                key = ownKey;
                 value = seen.value();
                 offset = 0;
                 return true;
@@ -91,28 +92,16 @@ final class MergedCursor implements KeyCursor {
         return true;
     }
 
-    private Map.@Nullable Entry<byte[], Written> nextOwn() {
-        if (buffer.isEmpty()) {
-            return null;
-        }
-        var own = buffer.next(place, isPlaceIncluded, isDescending);
-        if (own == null || end == null) {
-            return own;
-        }
-        int order = Arrays.compareUnsigned(own.getKey(), end);
-        return (isDescending ? order >= 0 : order < 0) ? own : null;
-    }
-
     /// Compares an own key with the next stored key in scan order; negative if the own key comes
     /// first.
-    private int order(byte @Nullable [] own) {
-        if (own == null) {
+    private int order(byte @Nullable [] ownKey) {
+        if (ownKey == null) {
             return 1;
         }
         if (storedKey == null) {
             return -1;
         }
-        int order = Arrays.compareUnsigned(own, storedKey);
+        int order = Arrays.compareUnsigned(ownKey, storedKey);
         return isDescending ? -order : order;
     }
 
@@ -138,6 +127,7 @@ final class MergedCursor implements KeyCursor {
 
     @Override
     public void close() {
+        onClose.run();
         stored.close();
     }
 }

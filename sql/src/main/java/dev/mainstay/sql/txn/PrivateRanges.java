@@ -2,7 +2,6 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.WriteBuffer.Written;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -10,6 +9,8 @@ import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -40,6 +41,10 @@ final class PrivateRanges {
 
     private boolean isStale;
 
+    /// The ranges below this index are older than a savepoint. Their rows stay in the buffer,
+    /// because a rollback could not take back rows that were sent ahead.
+    private int kept;
+
     private static final class Range {
 
         private final byte[] from;
@@ -65,6 +70,23 @@ final class PrivateRanges {
 
     void add(byte[] from, byte[] to) {
         ranges.add(new Range(from, to));
+    }
+
+    /// Sets a savepoint, and returns the argument for [#rollbackTo] and [#keepBelow].
+    int mark() {
+        kept = ranges.size();
+        return kept;
+    }
+
+    /// Names the newest savepoint that is left; 0 for none.
+    void keepBelow(int mark) {
+        kept = mark;
+    }
+
+    /// Forgets the ranges that were added since a savepoint. Their markers stay, so the leader
+    /// deletes their rows after the transaction has ended.
+    void rollbackTo(int mark) {
+        ranges.subList(mark, ranges.size()).clear();
     }
 
     boolean contains(byte[] key) {
@@ -111,42 +133,46 @@ final class PrivateRanges {
         }
     }
 
-    /// Stores the buffered rows of these ranges. Rows that commands before `command` wrote stay in
-    /// the buffer, where the current command reads them. Returns false if nothing was sent.
-    boolean sendAhead(int command, long id) {
-        if (ranges.isEmpty()) {
-            return false;
-        }
-        var piece = new ArrayList<Write>();
-        var sent = new ArrayList<byte[]>();
-        long bytes = 0;
-        for (var entry : buffer.all().entrySet()) {
-            var range = find(entry.getKey());
-            if (range == null || !isOf(entry.getValue(), command)) {
-                continue;
+    /// Stores buffered rows of these ranges. Rows that commands before `command` wrote stay in the
+    /// buffer, where the current command reads them.
+    void sendAhead(int command, long id) {
+        var sendable = ranges.subList(command == ALL ? 0 : kept, ranges.size());
+        if (command == ALL) {
+            for (var range : sendable) {
+                send(range, buffer.writes(range.from, range.to), id);
+                buffer.remove(range.from, range.to);
             }
-            note(range, id);
-            var key = Key.wrap(entry.getKey());
-            var value = entry.getValue().value();
-            piece.add(value == null ? new Write.Delete(key) : new Write.Put(key, value));
-            sent.add(entry.getKey());
-            bytes += entry.getKey().length + (value == null ? 0 : value.length);
-            if (bytes > PIECE_BYTES) {
+        } else if (!sendable.isEmpty()) {
+            var byRange = new LinkedHashMap<Range, List<Write>>();
+            for (var write : buffer.firstWritesOnHeap(command)) {
+                var range = find(write.key().bytes());
+                if (range != null) {
+                    byRange.computeIfAbsent(range, _ -> new ArrayList<>()).add(write);
+                }
+            }
+            byRange.keySet().retainAll(sendable);
+            byRange.forEach((range, writes) -> send(range, writes.iterator(), id));
+            buffer.removeFromHeap(byRange.values().stream().flatMap(List::stream).toList());
+        }
+    }
+
+    private void send(Range range, Iterator<Write> writes, long id) {
+        var piece = new ArrayList<Write>();
+        long bytes = 0;
+        while (writes.hasNext()) {
+            var write = writes.next();
+            piece.add(write);
+            bytes +=
+                    write.key().length()
+                            + (write instanceof Write.Put put ? put.value().length : 0);
+            if (bytes > PIECE_BYTES || !writes.hasNext()) {
+                note(range, id);
+                isStale = true;
                 commit(piece);
                 piece.clear();
                 bytes = 0;
             }
         }
-        if (!piece.isEmpty()) {
-            commit(piece);
-        }
-        sent.forEach(buffer::remove);
-        isStale |= !sent.isEmpty();
-        return !sent.isEmpty();
-    }
-
-    private static boolean isOf(Written written, int command) {
-        return command == ALL || (written.command() >= command && written.before() == null);
     }
 
     private void note(Range range, long id) {

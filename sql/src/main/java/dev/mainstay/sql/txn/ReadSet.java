@@ -2,43 +2,58 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.spill.SpillMap;
+import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The keys and ranges that a transaction depends on. They travel with its commit and are validated
 /// when the commit is applied. Not thread-safe.
+///
+/// Each expectation of a key is a version in a [SpillMap], so adding one reads no file. Its tag is
+/// [#PRESENT], [#ABSENT], or [#AT_REVISION] plus the revision.
 public final class ReadSet {
+
+    private static final long PRESENT = 0;
+    private static final long ABSENT = 1;
+    private static final long AT_REVISION = 2;
 
     private final ReplicatedStore store;
     private final WriteBuffer buffer;
     private final PrivateRanges privateRanges;
-    private final Map<Key, Expect> keys = new HashMap<>();
-    private final List<KeyRange> ranges = new ArrayList<>();
+    private final SpillMap keys;
+    private List<KeyRange> ranges = new ArrayList<>();
+
+    /// The number of ranges at which they are next coarsened.
+    private int rangesMax = ReadRanges.COUNT_MAX;
 
     /// The revision since which no range may have changed.
     private long rangesAt;
 
-    /// The undo log of `keys`, for savepoints.
-    private final List<Change> changes = new ArrayList<>();
-
-    /// Whether a savepoint has been set, so that the undo log is needed.
-    private boolean isMarked;
-
-    private record Change(Key key, @Nullable Expect before) {}
+    /// The expectations that replace others; see [#renew].
+    private final Map<Expect, Expect> renewals = new HashMap<>();
 
     /// A savepoint of the read set.
-    record State(int changes, int ranges, long rangesAt) {}
+    record State(long keys, int ranges, long rangesAt) {}
 
     /// @param privateRanges ranges that no other transaction can change, and that need no
     ///   validation
-    ReadSet(ReplicatedStore store, WriteBuffer buffer, PrivateRanges privateRanges) {
+    /// @param heapLimit the bytes of keys on the heap at which they spill
+    ReadSet(
+            ReplicatedStore store,
+            WriteBuffer buffer,
+            PrivateRanges privateRanges,
+            long heapLimit) {
+        keys = new SpillMap(heapLimit, TempFile::ofSession);
         this.store = store;
         this.buffer = buffer;
         this.privateRanges = privateRanges;
@@ -54,21 +69,21 @@ public final class ReadSet {
 
     /// Makes the commit fail with 40001 if the key is inserted, changed or deleted from now on.
     public void expectCurrent(byte[] key) {
-        if (buffer.get(key) == null) {
+        if (!buffer.contains(key)) {
             addRecord(key, store.record(key));
         }
     }
 
     /// Makes the commit fail with 40001 unless the key still exists.
     public void expectPresent(byte[] key) {
-        if (buffer.get(key) == null) {
+        if (!buffer.contains(key)) {
             add(new Expect.Present(Key.wrap(key)));
         }
     }
 
     /// Makes the commit fail with 40001 if the key exists.
     public void expectAbsent(byte[] key) {
-        if (buffer.get(key) == null) {
+        if (!buffer.contains(key)) {
             add(new Expect.Absent(Key.wrap(key)));
         }
     }
@@ -127,46 +142,52 @@ public final class ReadSet {
     /// Adds an expectation. The first expectation for a key stays, unless it only requires that the
     /// key exists.
     void add(Expect expect) {
-        if (privateRanges.contains(expect.key().bytes())) {
-            return;
-        }
-        var before = keys.putIfAbsent(expect.key(), expect);
-        if (before instanceof Expect.Present) {
-            keys.put(expect.key(), expect);
-        }
-        if (isMarked && (before == null || before instanceof Expect.Present)) {
-            changes.add(new Change(expect.key(), before));
+        var key = expect.key().bytes();
+        long tag =
+                switch (expect) {
+                    case Expect.Present _ -> PRESENT;
+                    case Expect.Absent _ -> ABSENT;
+                    case Expect.AtRevision at -> AT_REVISION + at.revision();
+                };
+        if (!privateRanges.contains(key)
+                && keys.findOnHeap(key, earlier -> earlier != PRESENT || tag == PRESENT) == null) {
+            keys.put(key, tag, null);
         }
     }
 
     State mark() {
-        isMarked = true;
-        return new State(changes.size(), ranges.size(), rangesAt);
+        return new State(keys.mark(), ranges.size(), rangesAt);
     }
 
-    /// Removes everything that was added since the savepoint.
+    /// Removes everything that was added since the savepoint. Not for SERIALIZABLE, whose ranges
+    /// may have been coarsened.
     void rollbackTo(State state) {
-        while (changes.size() > state.changes) {
-            var change = changes.removeLast();
-            if (change.before == null) {
-                keys.remove(change.key);
-            } else {
-                keys.put(change.key, change.before);
-            }
-        }
+        keys.rollbackTo(state.keys);
         ranges.subList(state.ranges, ranges.size()).clear();
         rangesAt = state.rangesAt;
     }
 
     /// Updates an expectation after this transaction itself caused the key's new revision.
     void renew(Key key, long before, long now) {
-        if (keys.get(key) instanceof Expect.AtRevision at && at.revision() == before) {
-            keys.put(key, new Expect.AtRevision(key, now));
+        if (now > before && keys.findTag(key.bytes(), SpillMap.NEWEST) != SpillMap.NO_TAG) {
+            renewals.put(new Expect.AtRevision(key, before), new Expect.AtRevision(key, now));
+        }
+    }
+
+    /// Adds a range that a SERIALIZABLE transaction has scanned at `revision`.
+    void addScanned(KeyRange range, long revision) {
+        if (privateRanges.contains(range.from().bytes())) {
+            return;
+        }
+        addRange(range, revision);
+        if (ranges.size() >= rangesMax) {
+            ranges = ReadRanges.coarsen(ranges);
+            rangesMax = Math.max(ReadRanges.COUNT_MAX, ranges.size() * 3 / 2);
         }
     }
 
     /// Expects that the range has not changed since `revision`.
-    void addRange(KeyRange range, long revision) {
+    private void addRange(KeyRange range, long revision) {
         rangesAt = ranges.isEmpty() ? revision : Math.min(rangesAt, revision);
         ranges.add(range);
     }
@@ -174,12 +195,48 @@ public final class ReadSet {
     /// Whether the transaction has read this key, alone or as part of a range.
     boolean covers(byte[] key) {
         var stored = Key.wrap(key);
-        return keys.containsKey(stored)
+        return keys.findTag(key, SpillMap.NEWEST) != SpillMap.NO_TAG
                 || ranges.stream().anyMatch(range -> range.contains(stored));
     }
 
-    List<Expect> keys() {
-        return new ArrayList<>(keys.values());
+    /// Returns the expectation of each key, in ascending order.
+    Iterator<Expect> keys() {
+        var cursor = keys.cursor(new byte[0], null, false);
+        long[] chosen = new long[1];
+        LongPredicate choose =
+                tag -> {
+                    chosen[0] = tag != PRESENT || chosen[0] == SpillMap.NO_TAG ? tag : chosen[0];
+                    return false;
+                };
+        return cursor.iterator(key -> {
+            chosen[0] = SpillMap.NO_TAG;
+            cursor.take(key, choose);
+            return chosen[0] == SpillMap.NO_TAG ? null : expectation(Key.wrap(key), chosen[0]);
+        });
+    }
+
+    private Expect expectation(Key key, long tag) {
+        if (tag < AT_REVISION) {
+            return tag == PRESENT ? new Expect.Present(key) : new Expect.Absent(key);
+        }
+        Expect expect = new Expect.AtRevision(key, tag - AT_REVISION);
+        while (!renewals.isEmpty() && renewals.containsKey(expect)) {
+            expect = renewals.get(expect);
+        }
+        return expect;
+    }
+
+    boolean hasSpilled() {
+        return keys.hasSpilled();
+    }
+
+    /// Returns an upper estimate of the bytes of all keys.
+    long bytes() {
+        return keys.bytes();
+    }
+
+    void close() {
+        keys.close();
     }
 
     List<KeyRange> ranges() {

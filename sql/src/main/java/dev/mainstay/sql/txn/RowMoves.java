@@ -1,13 +1,11 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.spill.SpillMap;
+import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Lets a statement that waited for a row lock follow the row, as PostgreSQL follows `t_ctid`. The
@@ -30,15 +28,16 @@ public final class RowMoves {
     private final PrivateRanges privateRanges;
 
     /// For each row that this transaction has moved, by its new key: the key that other
-    /// transactions know.
-    private final Map<Key, Key> origins = new HashMap<>();
+    /// transactions know. The value is null once the row has left the new key.
+    private final SpillMap origins;
 
-    /// The undo log of `origins`, for savepoints.
-    private final List<Change> changes = new ArrayList<>();
-
-    private record Change(Key key, @Nullable Key before) {}
-
-    RowMoves(Transaction transaction, ReplicatedStore store, PrivateRanges privateRanges) {
+    /// @param heapLimit the bytes of moves on the heap at which they spill
+    RowMoves(
+            Transaction transaction,
+            ReplicatedStore store,
+            PrivateRanges privateRanges,
+            long heapLimit) {
+        origins = new SpillMap(heapLimit, TempFile::ofSession);
         this.privateRanges = privateRanges;
         this.transaction = transaction;
         this.store = store;
@@ -54,18 +53,16 @@ public final class RowMoves {
         inserted(to);
         var origin = origin(from);
         if (origin != null) {
-            transaction.put(key(origin.bytes()), to);
-            set(Key.wrap(to), origin);
+            transaction.put(key(origin), to);
+            origins.put(to, 0, origin);
         }
     }
 
     /// Records that this transaction deletes a row.
     public void deleted(byte[] row) {
-        if (!origins.isEmpty() && origins.containsKey(Key.wrap(row))) {
-            var origin = origin(row);
-            if (origin != null) {
-                transaction.put(key(origin.bytes()), NOWHERE);
-            }
+        var origin = takeOrigin(row);
+        if (origin != null) {
+            transaction.put(key(origin), NOWHERE);
         }
     }
 
@@ -78,34 +75,34 @@ public final class RowMoves {
     }
 
     /// Returns the key by which other transactions know a row, or null if they do not know the row.
-    private @Nullable Key origin(byte[] row) {
-        var now = Key.wrap(row);
-        var origin = origins.get(now);
+    private byte @Nullable [] origin(byte[] row) {
+        var origin = takeOrigin(row);
         if (origin != null) {
-            set(now, null);
             return origin;
         }
-        return transaction.hasWritten(key(row)) ? null : now;
+        return transaction.hasWritten(key(row)) ? null : row;
     }
 
-    private void set(Key now, @Nullable Key origin) {
-        var before = origin == null ? origins.remove(now) : origins.put(now, origin);
-        changes.add(new Change(now, before));
-    }
-
-    int mark() {
-        return changes.size();
-    }
-
-    void rollbackTo(int mark) {
-        while (changes.size() > mark) {
-            var change = changes.removeLast();
-            if (change.before == null) {
-                origins.remove(change.key);
-            } else {
-                origins.put(change.key, change.before);
-            }
+    /// Removes and returns the origin of a row, or returns null if the row was not moved.
+    private byte @Nullable [] takeOrigin(byte[] row) {
+        var newest = origins.find(row, SpillMap.NEWEST);
+        var origin = newest == null ? null : newest.value();
+        if (origin != null) {
+            origins.put(row, 0, null);
         }
+        return origin;
+    }
+
+    long mark() {
+        return origins.mark();
+    }
+
+    void rollbackTo(long mark) {
+        origins.rollbackTo(mark);
+    }
+
+    void close() {
+        origins.close();
     }
 
     /// Returns where other transactions have moved the row that had this key in the statement's
@@ -139,9 +136,7 @@ public final class RowMoves {
     /// Whether another transaction has changed the row since the statement's snapshot, and a
     /// trigger or function within the statement wrote it last.
     public boolean endsInCode(byte[] row) {
-        var own = transaction.buffer.get(row);
-        return own != null
-                && own.depth() > transaction.snapshots().depth()
+        return transaction.buffer.newestDepth(row) > transaction.snapshots().depth()
                 && !privateRanges.contains(row)
                 && ReadSet.revision(store.record(row)) > snapshotRevision();
     }

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.sql.error.SqlException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,6 +8,7 @@ import java.util.List;
 final class Savepoints {
 
     private final WriteBuffer buffer;
+    private final PrivateRanges privateRanges;
     private final DeferredChecks deferred;
     private final RowMoves moves;
     private final ReadSet readSet;
@@ -16,18 +16,17 @@ final class Savepoints {
     private final TablesInUse tables;
     private final List<Mark> marks = new ArrayList<>();
 
-    /// Rolling back to a mark below this index is no longer possible.
-    private int voidMarks;
-
     private record Mark(
-            int writes,
+            WriteBuffer.State writes,
+            int privateRanges,
             DeferredChecks.State deferred,
-            int moves,
+            long moves,
             ReadSet.State relied,
             int locks) {}
 
     Savepoints(
             WriteBuffer buffer,
+            PrivateRanges privateRanges,
             DeferredChecks deferred,
             RowMoves moves,
             ReadSet readSet,
@@ -35,6 +34,7 @@ final class Savepoints {
             TablesInUse tables) {
         this.tables = tables;
         this.buffer = buffer;
+        this.privateRanges = privateRanges;
         this.deferred = deferred;
         this.moves = moves;
         this.readSet = readSet;
@@ -45,6 +45,7 @@ final class Savepoints {
         marks.add(
                 new Mark(
                         buffer.mark(),
+                        privateRanges.mark(),
                         deferred.mark(),
                         moves.mark(),
                         readSet.mark(),
@@ -58,6 +59,7 @@ final class Savepoints {
     void rollbackTo(int number, boolean isReadRelied) {
         var mark = marks.get(number);
         buffer.rollbackTo(mark.writes);
+        privateRanges.rollbackTo(mark.privateRanges);
         deferred.rollbackTo(mark.deferred);
         moves.rollbackTo(mark.moves);
 
@@ -65,7 +67,7 @@ final class Savepoints {
             // Other transactions may change what only the undone work depended on.
             readSet.rollbackTo(mark.relied);
         }
-        marks.subList(number + 1, marks.size()).clear();
+        release(number + 1);
     }
 
     void unlockSince(int number) {
@@ -73,20 +75,9 @@ final class Savepoints {
         tables.forgetChecks();
     }
 
-    void check(int number) {
-        if (number < voidMarks) {
-            throw SqlException.unsupported("returning to a savepoint before rows were loaded");
-        }
-    }
-
-    /// Invalidates all existing marks. Returns the argument for [#restore], which undoes that.
-    int invalidateAll() {
-        int before = voidMarks;
-        voidMarks = marks.size();
-        return before;
-    }
-
-    void restore(int before) {
-        voidMarks = before;
+    /// Forgets a savepoint and all later ones.
+    void release(int number) {
+        marks.subList(Math.min(number, marks.size()), marks.size()).clear();
+        privateRanges.keepBelow(marks.isEmpty() ? 0 : marks.getLast().privateRanges);
     }
 }

@@ -6,16 +6,20 @@ import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.statemachine.command.Command.Expect;
+import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction: it reads a snapshot, buffers its writes in memory, and commits as one log command
-/// that carries the writes and the [ReadSet]. Used by one thread, except for [#cancel].
+/// A transaction: it reads a snapshot, buffers its writes, and commits as one log command that
+/// carries the writes and the [ReadSet]. Used by one thread, except for [#cancel].
 ///
 /// Each statement starts with [#beginStatement], which takes a new snapshot under READ COMMITTED.
 /// Reads see the snapshot and this transaction's writes of **earlier** commands. The writes of the
@@ -23,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// [#getNewest] and [#scanNewest] see everything.
 public final class Transaction {
 
-    /// When the buffer exceeds this size, rows of [PrivateRanges] are sent ahead.
-    private static final long BUFFER_BYTES = 8 << 20;
+    /// The heap bytes at which the write buffer sends rows of [PrivateRanges] ahead, and spills.
+    /// The transaction's other collections get a fraction each.
+    static final long HEAP_BYTES = 8 << 20;
 
     /// A larger buffer sends the rows of its private ranges ahead before it commits.
     private static final long COMMAND_BYTES = 1 << 20;
@@ -36,7 +41,12 @@ public final class Transaction {
     final SessionLocks session;
     private final Isolation isolation;
     private final boolean isReadOnly;
-    final WriteBuffer buffer = new WriteBuffer();
+    private final long heapLimit;
+
+    /// Whether [Feature#LARGE_TRANSACTIONS] was allowed when the transaction last asked.
+    private boolean isUnlimited;
+
+    final WriteBuffer buffer;
     private final PrivateRanges privateRanges;
     private final ReadSet readSet;
 
@@ -47,9 +57,6 @@ public final class Transaction {
     private final PendingLocks pendingLocks;
 
     private int command;
-
-    /// The buffer size at which it is next shrunk and checked against its limit.
-    private long nextCheck;
 
     private Recency recency = Recency.STRICT;
 
@@ -67,21 +74,23 @@ public final class Transaction {
             SessionLocks session,
             Isolation isolation,
             boolean isReadOnly,
-            long lockTimeoutNanos) {
+            long heapLimit) {
         this.store = store;
+        this.heapLimit = heapLimit;
+        buffer = new WriteBuffer(heapLimit);
         number = new TransactionId(store, begun);
         this.session = session;
         this.locks = new OwnedLocks(owners, session.processId(), false);
-        locks.setTimeout(lockTimeoutNanos);
+
         this.isolation = isolation;
         this.isReadOnly = isReadOnly;
         privateRanges = new PrivateRanges(store, buffer, () -> locks.announce(number.publish()));
-        readSet = new ReadSet(store, buffer, privateRanges);
+        readSet = new ReadSet(store, buffer, privateRanges, heapLimit / 2);
         tables = new TablesInUse(this, store, readSet);
         pendingLocks = new PendingLocks(store, locks);
-        moves = new RowMoves(this, store, privateRanges);
+        moves = new RowMoves(this, store, privateRanges, heapLimit / 4);
 
-        savepoints = new Savepoints(buffer, deferred, moves, readSet, locks, tables);
+        savepoints = new Savepoints(buffer, privateRanges, deferred, moves, readSet, locks, tables);
     }
 
     public Isolation isolation() {
@@ -140,8 +149,7 @@ public final class Transaction {
 
     public @Nullable StoredRow get(byte[] key) {
         var now = snapshots.current();
-        var own = buffer.get(key);
-        var visible = own == null ? null : own.seenBy(now.command());
+        var visible = buffer.seenBy(key, now.command());
         if (visible != null) {
             return visible.value() == null ? null : new StoredRow(visible.value(), 0, 0);
         }
@@ -165,14 +173,14 @@ public final class Transaction {
     /// Like an ascending [#scan], but ignores own writes and adds nothing to the read set.
     public KeyCursor scanCommitted(byte[] from, byte[] to) {
         var stored = snapshots.current().view().records(from, to, false);
-        return new MergedCursor(stored, new WriteBuffer(), 0, from, to, false);
+        return new MergedCursor(stored, new WriteBuffer(0), 0, from, to, false);
     }
 
     /// Returns this transaction's latest write of a key, or else its newest committed version,
     /// regardless of the snapshot. For unique and foreign key checks, and for a row whose lock was
     /// waited for. The caller must hold the key's lock.
     public @Nullable StoredRow getNewest(byte[] key) {
-        var own = buffer.get(key);
+        var own = buffer.newest(key);
         if (own != null) {
             return own.value() == null ? null : new StoredRow(own.value(), 0, 0);
         }
@@ -188,23 +196,26 @@ public final class Transaction {
         }
         if (isolation == Isolation.SERIALIZABLE && !isReadOnly) {
             long revision = now.view().position().revision();
-            readSet.addRange(
-                    new KeyRange(Key.copyOf(from), to == null ? null : Key.copyOf(to)), revision);
+            readSet.addScanned(range(from, to), revision);
         }
         return merged(now.view(), now.command(), from, to, isDescending);
     }
 
     /// Like [#scan], but over the newest committed state and all own writes.
     public KeyCursor scanNewest(byte[] from, byte @Nullable [] to) {
-        // The cursor's view will lack rows that are sent ahead during the scan, so they are copied.
-        var own = privateRanges.contains(from) ? buffer.copy(from, to) : buffer;
         try (var view = store.open()) {
-            var stored = view.records(from, to, false);
-            return new MergedCursor(stored, own, Integer.MAX_VALUE, from, to, false);
+            var cursor = merged(view, Integer.MAX_VALUE, from, to, false);
+            return privateRanges.contains(from)
+                    ? cursor.onClose(buffer.pin(range(from, to)))
+                    : cursor;
         }
     }
 
-    private KeyCursor merged(
+    private static KeyRange range(byte[] from, byte @Nullable [] to) {
+        return new KeyRange(Key.copyOf(from), to == null ? null : Key.copyOf(to));
+    }
+
+    private MergedCursor merged(
             ReadView view, int command, byte[] from, byte @Nullable [] to, boolean isDescending) {
         var stored = view.records(from, to, isDescending);
         return new MergedCursor(stored, buffer, command, from, to, isDescending);
@@ -224,27 +235,32 @@ public final class Transaction {
                     SqlState.READ_ONLY_SQL_TRANSACTION, "cannot write in a read-only transaction");
         }
         buffer.write(key, value, command, snapshots.depth());
-        if (buffer.bytes() > BUFFER_BYTES && buffer.bytes() > nextCheck) {
+        if (!isUnlimited()
+                && !privateRanges.contains(key)
+                && !buffer.countAgainstLimit(key, value)) {
+            throw WriteBuffer.tooLarge();
+        }
+        if (buffer.isFull()) {
             shrink();
         }
     }
 
+    private boolean isUnlimited() {
+        isUnlimited = isUnlimited || store.allows(Feature.LARGE_TRANSACTIONS);
+        return isUnlimited;
+    }
+
     private void shrink() {
-        // Rows that were sent ahead cannot be rolled back to a savepoint, even if sending fails
-        // halfway.
-        int before = savepoints.invalidateAll();
-        if (privateRanges.sendAhead(command, number.get())) {
-            buffer.forgetOrder();
-        } else {
-            savepoints.restore(before);
+        long before = buffer.heapBytes();
+        privateRanges.sendAhead(command, number.get());
+        if (buffer.heapBytes() > before / 2) {
+            buffer.spill();
         }
-        buffer.checkSize();
-        nextCheck = buffer.bytes() + BUFFER_BYTES;
     }
 
     /// Declares that no other transaction reads or writes the keys `from <= key < to` before this
-    /// one commits, as with a table that it has just created. Such keys need no locks and have no
-    /// size limit; see [PrivateRanges].
+    /// one commits, as with a table that it has just created. Such keys need no locks; see
+    /// [PrivateRanges].
     public void addPrivateRange(byte[] from, byte[] to) {
         privateRanges.add(from, to);
     }
@@ -293,7 +309,7 @@ public final class Transaction {
     ///   another transaction has stored the key
     public boolean lockPipelined(byte[] key, RowLockMode strength, @Nullable Runnable clash) {
         return isolation == Isolation.READ_COMMITTED
-                && buffer.get(key) == null
+                && !hasWritten(key)
                 && !privateRanges.contains(key)
                 && pendingLocks.add(Key.wrap(key), strength, clash);
     }
@@ -311,17 +327,13 @@ public final class Transaction {
 
     public WriterLocks writerLocks() {
         return new WriterLocks(
-                this,
-                store,
-                locks,
-                readSet,
-                k -> privateRanges.contains(k) || buffer.get(k) != null);
+                this, store, locks, readSet, k -> privateRanges.contains(k) || hasWritten(k));
     }
 
     /// Releases the lock of a key whose row is gone, so that others can insert the key. Does
     /// nothing if this transaction has written the key.
     public void releaseLock(byte[] key) {
-        if (buffer.get(key) == null && !privateRanges.contains(key)) {
+        if (!hasWritten(key) && !privateRanges.contains(key)) {
             locks.reduce(Map.of(Key.wrap(key), 0));
         }
     }
@@ -358,7 +370,7 @@ public final class Transaction {
 
     /// Whether the transaction has written or deleted a key.
     boolean hasWritten(byte[] key) {
-        return buffer.get(key) != null;
+        return buffer.contains(key);
     }
 
     public RowMoves moves() {
@@ -367,18 +379,16 @@ public final class Transaction {
 
     /// Whether the current command, or a trigger or function within it, wrote or deleted this key.
     public boolean hasJustWritten(byte[] key) {
-        var own = buffer.get(key);
-        return own != null
-                ? own.command() >= snapshots.current().command()
+        int newest = buffer.newestCommand(key);
+        return newest >= 0
+                ? newest >= snapshots.current().command()
                 : privateRanges.hasJustSent(key, snapshots.current().command());
     }
 
     /// Whether a trigger or function wrote this key before its calling statement did. False for
     /// rows that were already sent ahead.
     public boolean wasWrittenByNestedCode(byte[] key) {
-        var own = buffer.get(key);
-        return own != null
-                && own.firstDepthSince(snapshots.current().command()) > snapshots.depth();
+        return buffer.firstDepthSince(key, snapshots.current().command()) > snapshots.depth();
     }
 
     public ReadSet readSet() {
@@ -405,6 +415,11 @@ public final class Transaction {
         return savepoints.mark();
     }
 
+    /// Forgets a savepoint and all later ones, and keeps the work done since.
+    public void release(int mark) {
+        savepoints.release(mark);
+    }
+
     public void rollbackTo(int mark) {
         restartAt(mark);
         savepoints.unlockSince(mark);
@@ -418,7 +433,7 @@ public final class Transaction {
 
     /// Like [#rollbackTo], but keeps the locks, for a statement that restarts.
     public void restartAt(int mark) {
-        savepoints.check(mark);
+
         pendingLocks.giveUp();
         savepoints.rollbackTo(mark, isolation == Isolation.SERIALIZABLE);
     }
@@ -445,20 +460,37 @@ public final class Transaction {
             return null;
         }
 
-        if (buffer.bytes() > COMMAND_BYTES) {
+        if (buffer.hasSpilled() || buffer.heapBytes() > COMMAND_BYTES) {
             privateRanges.sendAhead(PrivateRanges.ALL, number.get());
         }
-        var writes = buffer.writes();
-        var relied = readSet.keys();
+        boolean isLarge =
+                (buffer.hasSpilled() || readSet.hasSpilled() || buffer.heapBytes() > heapLimit / 2)
+                        && isUnlimited();
+        var writes = isLarge ? new ArrayList<Write>() : buffer.allWrites();
+        var relied = new ArrayList<Expect>();
+        if (!isLarge) {
+            readSet.keys().forEachRemaining(relied::add);
+        }
         privateRanges.finish(writes, relied, readSet.ranges());
         return new ReplicatedStore.Effects(
-                number.get(), readSet.rangesAt(), 0, writes, relied, readSet.ranges());
+                new TxnId(0, number.get()),
+                readSet.rangesAt(),
+                0,
+                writes,
+                relied,
+                readSet.ranges(),
+                null,
+                0,
+                isLarge ? new BufferedEffects(buffer, readSet) : null);
     }
 
-    /// Releases the locks and closes the snapshots.
+    /// Releases the locks, closes the snapshots and deletes the temporary files.
     void end() {
         locks.release();
         privateRanges.close();
         snapshots.close();
+        buffer.close();
+        readSet.close();
+        moves.close();
     }
 }

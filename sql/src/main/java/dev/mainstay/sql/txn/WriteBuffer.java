@@ -2,156 +2,219 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.memory.GrowthCheck;
 import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.spill.SpillCursor;
+import dev.mainstay.sql.spill.SpillMap;
+import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.sql.spill.Version;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.KeyRange;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// The uncommitted writes of a transaction. Each key has a chain of versions, newest first, and
-/// each version names the command that wrote it. Supports savepoints. Not thread-safe.
+/// The uncommitted writes of a transaction, on the heap up to a limit and then in temporary files.
+/// Supports savepoints. Not thread-safe.
+///
+/// Every write is a [Version] of its key, whose value is null for a deletion. Its tag names the
+/// command that wrote it, and the nesting depth of function and trigger calls at the write.
 final class WriteBuffer {
 
-    private static final long OVERHEAD = 120;
+    /// The limit before [Feature#LARGE_TRANSACTIONS], when every member applies a transaction at
+    /// once, in memory.
+    private static final long LIMITED_BYTES_MAX = 64 << 20;
 
-    /// A larger transaction is refused, because every member must apply it at once, in memory.
-    private static final long BYTES_MAX = 64 << 20;
+    private static final int DEPTH_BITS = 14;
+    private static final int DEPTH_MAX = (1 << DEPTH_BITS) - 1;
 
-    private final TreeMap<byte[], Written> newest = new TreeMap<>(Arrays::compareUnsigned);
+    private final SpillMap versions;
 
-    /// The keys in the order of their writes: the undo log for savepoints.
-    private final List<byte[]> order = new ArrayList<>();
+    /// The ranges that [#firstWritesOnHeap] leaves out; see [#pin].
+    private final List<KeyRange> pinned = new ArrayList<>(0);
 
-    private final GrowthCheck room = new GrowthCheck();
+    /// The heap bytes of the writes that count against [#LIMITED_BYTES_MAX].
+    private long limitedBytes;
 
-    /// One version of a key.
-    ///
-    /// @param value null for a deletion
-    /// @param depth the nesting depth of function and trigger calls at the write
-    record Written(byte @Nullable [] value, int command, int depth, @Nullable Written before) {
+    /// A savepoint of the buffer.
+    record State(long versions, long limitedBytes) {}
 
-        /// Returns the newest version written before `command`, or null.
-        @Nullable Written seenBy(int command) {
-            Written seen = this;
-            while (seen != null && seen.command >= command) {
-                seen = seen.before;
-            }
-            return seen;
-        }
-
-        /// Returns the depth of the oldest version that `command` or a later command wrote; −1 for
-        /// none.
-        int firstDepthSince(int command) {
-            int first = -1;
-            for (var one = this; one != null && one.command >= command; one = one.before) {
-                first = one.depth;
-            }
-            return first;
-        }
+    /// @param heapLimit the bytes on the heap at which the buffer is full
+    WriteBuffer(long heapLimit) {
+        versions = new SpillMap(heapLimit, TempFile::ofSession);
     }
 
+    /// Adds a write. The caller spills the buffer when it is full.
     void write(byte[] key, byte @Nullable [] value, int command, int depth) {
-        var written = new Written(value, command, depth, newest.get(key));
-        room.add(size(key, written));
-        newest.put(key, written);
-        order.add(key);
+        versions.add(key, (long) command << DEPTH_BITS | Math.min(depth, DEPTH_MAX), value);
     }
 
-    @Nullable Written get(byte[] key) {
-        return newest.isEmpty() ? null : newest.get(key);
+    /// Counts a write against the limit of a cluster whose upgrade is not finished. Returns false
+    /// if the limit is exceeded.
+    boolean countAgainstLimit(byte[] key, byte @Nullable [] value) {
+        limitedBytes += SpillMap.heapBytes(key, value);
+        return limitedBytes <= LIMITED_BYTES_MAX;
+    }
+
+    static SqlException tooLarge() {
+        return new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, "the transaction changes too much")
+                .withDetail(
+                        ("Until the upgrade is finished, one transaction may write %d MB to tables"
+                                        + " that existed before it.")
+                                .formatted(LIMITED_BYTES_MAX >> 20));
+    }
+
+    boolean contains(byte[] key) {
+        return versions.findTag(key, SpillMap.NEWEST) != SpillMap.NO_TAG;
+    }
+
+    @Nullable Version newest(byte[] key) {
+        return versions.find(key, SpillMap.NEWEST);
+    }
+
+    /// Returns the newest version written before `command`, or null.
+    @Nullable Version seenBy(byte[] key, int command) {
+        return versions.isEmpty() ? null : versions.find(key, writtenBefore(command));
+    }
+
+    /// Returns a test for the tags of the versions that `command` sees.
+    static LongPredicate writtenBefore(int command) {
+        return tag -> command(tag) < command;
+    }
+
+    /// Returns the command that wrote the newest version; −1 for none.
+    int newestCommand(byte[] key) {
+        return command(versions.findTag(key, SpillMap.NEWEST));
+    }
+
+    /// Returns the depth of the newest version; −1 for none.
+    int newestDepth(byte[] key) {
+        long tag = versions.findTag(key, SpillMap.NEWEST);
+        return tag == SpillMap.NO_TAG ? -1 : depth(tag);
+    }
+
+    /// Returns the depth of the oldest version that `command` or a later command wrote; −1 for
+    /// none.
+    int firstDepthSince(byte[] key, int command) {
+        int[] first = {-1};
+        versions.findTag(
+                key,
+                tag -> {
+                    first[0] = command(tag) >= command ? depth(tag) : first[0];
+                    return command(tag) < command;
+                });
+        return first[0];
+    }
+
+    private static int command(long tag) {
+        return (int) (tag >> DEPTH_BITS);
+    }
+
+    private static int depth(long tag) {
+        return (int) tag & DEPTH_MAX;
+    }
+
+    SpillCursor cursor(byte[] from, byte @Nullable [] to, boolean isDescending) {
+        return versions.cursor(from, to, isDescending);
+    }
+
+    /// Returns the newest version of each key `from <= key < to` as a write for the log, in
+    /// ascending order.
+    Iterator<Write> writes(byte[] from, byte @Nullable [] to) {
+        var cursor = cursor(from, to, false);
+        return cursor.iterator(key -> {
+            var newest = cursor.take(key, SpillMap.NEWEST);
+            return newest == null ? null : asWrite(key, newest);
+        });
+    }
+
+    private static Write asWrite(byte[] key, Version version) {
+        var value = version.value();
+        return value == null
+                ? new Write.Delete(Key.wrap(key))
+                : new Write.Put(Key.wrap(key), value);
+    }
+
+    /// Returns all writes for the log, in ascending order.
+    List<Write> allWrites() {
+        // The writes are copied on their way to the log.
+        NodeHeap.OF_PROCESS.need(Math.max(versions.heapBytes(), limitedBytes), 2);
+        var writes = new ArrayList<Write>();
+        writes(new byte[0], null).forEachRemaining(writes::add);
+        return writes;
+    }
+
+    /// Returns, in ascending order, the writes on the heap that `command` made to keys without an
+    /// earlier version. No reader in the transaction misses them if they are stored instead.
+    List<Write> firstWritesOnHeap(int command) {
+        var writes = new ArrayList<Write>();
+        versions.forEachSoleVersionOnHeap((key, version) -> {
+            if (command(version.tag()) >= command && !isPinned(Key.wrap(key))) {
+                writes.add(asWrite(key, version));
+            }
+        });
+        return writes;
+    }
+
+    private boolean isPinned(Key key) {
+        return !pinned.isEmpty() && pinned.stream().anyMatch(range -> range.contains(key));
+    }
+
+    /// Keeps a range out of [#firstWritesOnHeap] until the returned action runs, for a cursor whose
+    /// view of the store would lack rows that are sent ahead.
+    Runnable pin(KeyRange range) {
+        pinned.add(range);
+        return () -> pinned.remove(range);
+    }
+
+    /// Removes writes of [#firstWritesOnHeap] that have been sent ahead.
+    void removeFromHeap(List<Write> writes) {
+        versions.removeFromHeap(writes.stream().map(write -> write.key().bytes()).toList());
+    }
+
+    /// Removes all versions of a range that has been sent ahead.
+    void remove(byte[] from, byte[] to) {
+        versions.remove(from, to);
     }
 
     boolean isEmpty() {
-        return newest.isEmpty();
+        return versions.isEmpty();
     }
 
-    /// Returns an estimate of the buffer's memory.
+    boolean isFull() {
+        return versions.isFull();
+    }
+
+    /// Moves the writes on the heap into a temporary file.
+    void spill() {
+        versions.spill();
+    }
+
+    boolean hasSpilled() {
+        return versions.hasSpilled();
+    }
+
+    long heapBytes() {
+        return versions.heapBytes();
+    }
+
+    /// Returns an upper estimate of the bytes of all keys and values.
     long bytes() {
-        return room.bytes();
+        return versions.bytes();
     }
 
-    void checkSize() {
-        if (room.bytes() > BYTES_MAX) {
-            throw new SqlException(
-                            SqlState.PROGRAM_LIMIT_EXCEEDED, "the transaction changes too much")
-                    .withDetail(
-                            "One transaction may write %d MB to tables that existed before it."
-                                    .formatted(BYTES_MAX >> 20));
-        }
+    State mark() {
+        return new State(versions.mark(), limitedBytes);
     }
 
-    int mark() {
-        return order.size();
+    void rollbackTo(State mark) {
+        versions.rollbackTo(mark.versions);
+        limitedBytes = mark.limitedBytes;
     }
 
-    void rollbackTo(int mark) {
-        while (order.size() > mark) {
-            var key = order.removeLast();
-            var written = newest.get(key);
-            if (written == null) {
-                throw new AssertionError("written, but not there");
-            }
-            room.remove(size(key, written));
-            if (written.before == null) {
-                newest.remove(key);
-            } else {
-                newest.put(key, written.before);
-            }
-        }
-    }
-
-    /// Returns the first entry after `key`, or before it when descending.
-    Map.@Nullable Entry<byte[], Written> next(
-            byte[] key, boolean isIncluded, boolean isDescending) {
-        if (isDescending) {
-            return isIncluded ? newest.floorEntry(key) : newest.lowerEntry(key);
-        }
-        return isIncluded ? newest.ceilingEntry(key) : newest.higherEntry(key);
-    }
-
-    NavigableMap<byte[], Written> all() {
-        return newest;
-    }
-
-    /// Returns a read-only copy of a range.
-    WriteBuffer copy(byte[] from, byte @Nullable [] to) {
-        var copy = new WriteBuffer();
-        copy.newest.putAll(to == null ? newest.tailMap(from) : newest.subMap(from, to));
-        return copy;
-    }
-
-    /// Removes a key that has been sent ahead.
-    void remove(byte[] key) {
-        for (var written = newest.remove(key); written != null; written = written.before) {
-            room.remove(size(key, written));
-        }
-    }
-
-    /// Drops the undo log, which invalidates all marks.
-    void forgetOrder() {
-        order.clear();
-    }
-
-    private static long size(byte[] key, Written written) {
-        return OVERHEAD + key.length + (written.value == null ? 0 : written.value.length);
-    }
-
-    /// Returns the newest version of each key as a write for the log.
-    List<Write> writes() {
-        // The writes are copied on their way to the log.
-        NodeHeap.OF_PROCESS.need(room.bytes(), 2);
-        var writes = new ArrayList<Write>(all().size());
-        for (var written : all().entrySet()) {
-            var key = Key.wrap(written.getKey());
-            var value = written.getValue().value();
-            writes.add(value == null ? new Write.Delete(key) : new Write.Put(key, value));
-        }
-        return writes;
+    void close() {
+        versions.close();
     }
 }

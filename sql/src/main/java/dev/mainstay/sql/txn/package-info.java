@@ -7,7 +7,7 @@
 ///   [StoredRow], [Isolation], [Recency], [ReadProof], [LeaderSnapshots], [ExportedSnapshots],
 ///   [SharedView], [ReplayControl], [SnapshotTooOld].
 /// - Writing: [WriteBuffer], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
-///   [PrivateRanges], [DeadRanges], [SpilledEffects].
+///   [PrivateRanges], [DeadRanges], [ReadRanges], [SpilledEffects], [BufferedEffects].
 /// - Locks of a transaction or session: [OwnedLocks], [PendingLocks], [WriterLocks], [TablesInUse],
 ///   [SessionLocks], [RowLockMode], [LockWait].
 /// - Locks of the node: [LocalLockOwners], [LeaderLocks], [Annulment], [DescriptorRenewals]. The

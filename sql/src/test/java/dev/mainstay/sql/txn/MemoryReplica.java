@@ -93,7 +93,13 @@ public final class MemoryReplica implements ReplicatedStore {
 
     /// The database of this node; only one.
     public Database newDatabase() {
-        database = new Database(this);
+        return newDatabase(Long.getLong("spill", Transaction.HEAP_BYTES));
+    }
+
+    /// @param heapLimit the bytes at which transactions spill. `-Dspill=1` makes all tests spill at
+    ///   every write
+    public Database newDatabase(long heapLimit) {
+        database = new Database(this, heapLimit);
         return database;
     }
 

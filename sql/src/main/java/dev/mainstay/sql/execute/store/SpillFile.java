@@ -1,41 +1,22 @@
 package dev.mainstay.sql.execute.store;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
-import java.io.IOException;
+import dev.mainstay.sql.spill.TempFile;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// Rows in a temporary file: appended at the end, and read from any row's offset. The file is
-/// unlinked once it is open, so that a crash leaves nothing behind.
+/// Rows in a temporary file: appended at the end, and read from any row's offset.
 public final class SpillFile implements AutoCloseable {
 
     private static final int BLOCK = 1 << 15;
     private static final int LENGTH_BYTES = 4;
 
-    private static final LongAdder FILES = new LongAdder();
-    private static final LongAdder BYTES = new LongAdder();
-
     private final InternedObjects interned = new InternedObjects();
     private final SpillWriter packer = new SpillWriter(interned);
     private final ByteBuffer length = ByteBuffer.allocate(LENGTH_BYTES);
-    private @Nullable FileChannel file;
+    private final TempFile file = TempFile.ofSession();
     private ByteBuffer pending = ByteBuffer.allocate(BLOCK);
     private long written;
-
-    /// Returns how many files this process has created, for `pg_stat_database`.
-    public static long filesCreated() {
-        return FILES.sum();
-    }
-
-    public static long bytesWritten() {
-        return BYTES.sum();
-    }
 
     /// Returns the offset at which the next row will begin.
     public long end() {
@@ -60,50 +41,16 @@ public final class SpillFile implements AutoCloseable {
     }
 
     private void flush() {
-        if (pending.position() == 0) {
-            return;
-        }
-        try {
-            if (file == null) {
-                file = create();
-                FILES.increment();
-            }
-            pending.flip();
-            BYTES.add(pending.remaining());
-            while (pending.hasRemaining()) {
-                written += file.write(pending, written);
-            }
+        if (pending.position() > 0) {
+            file.append(pending.array(), pending.position());
+            written += pending.position();
             pending.clear();
-        } catch (IOException e) {
-            throw failure("write", e);
         }
-    }
-
-    private static FileChannel create() throws IOException {
-        var path = Files.createTempFile("mainstay-", ".tmp");
-        try {
-            return FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        } finally {
-            Files.delete(path);
-        }
-    }
-
-    private static SqlException failure(String action, IOException e) {
-        var state = action.equals("write") ? SqlState.DISK_FULL : SqlState.IO_ERROR;
-        return new SqlException(
-                state, "could not " + action + " temporary file: " + e.getMessage());
     }
 
     @Override
     public void close() {
-        try {
-            if (file != null) {
-                file.close();
-            }
-        } catch (IOException _) {
-            // It has no name: the system frees it with the process at the latest.
-        }
-        file = null;
+        file.close();
     }
 
     /// A cursor over a range of the file.
@@ -164,18 +111,10 @@ public final class SpillFile implements AutoCloseable {
             if (block.length < wanted) {
                 block = new byte[wanted];
             }
-            var into = ByteBuffer.wrap(block, 0, (int) Math.min(wanted, written - at));
-            try {
-                while (into.hasRemaining() && file != null) {
-                    if (file.read(into, at + into.position()) < 0) {
-                        throw new IOException("it ends too early");
-                    }
-                }
-            } catch (IOException e) {
-                throw failure("read", e);
-            }
+            int available = (int) Math.min(wanted, written - at);
+            file.read(at, block, available);
             blockStart = at;
-            blockLength = into.position();
+            blockLength = available;
         }
     }
 }

@@ -1,0 +1,47 @@
+package dev.mainstay.sql.spill;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Enforces `temp_file_limit` on the open temporary files of one session. The session's thread
+/// charges bytes, and any thread may refund them.
+public final class TempFileQuota {
+
+    private static final ThreadLocal<@Nullable TempFileQuota> CURRENT = new ThreadLocal<>();
+
+    private final LongSupplier limitKilobytes;
+    private final AtomicLong used = new AtomicLong();
+
+    /// @param limitKilobytes supplies a negative number for no limit
+    public TempFileQuota(LongSupplier limitKilobytes) {
+        this.limitKilobytes = limitKilobytes;
+    }
+
+    /// Sets the quota of the files that this thread creates, and returns the former quota.
+    public static @Nullable TempFileQuota setCurrent(@Nullable TempFileQuota quota) {
+        var before = CURRENT.get();
+        CURRENT.set(quota);
+        return before;
+    }
+
+    static @Nullable TempFileQuota current() {
+        return CURRENT.get();
+    }
+
+    void charge(long bytes) {
+        long limit = limitKilobytes.getAsLong();
+        if (limit >= 0 && used.get() + bytes > limit << 10) {
+            throw new SqlException(
+                    SqlState.CONFIGURATION_LIMIT_EXCEEDED,
+                    "temporary file size exceeds temp_file_limit (%dkB)".formatted(limit));
+        }
+        used.addAndGet(bytes);
+    }
+
+    void refund(long bytes) {
+        used.addAndGet(-bytes);
+    }
+}

@@ -1,0 +1,58 @@
+package dev.mainstay.sql.txn;
+
+import dev.mainstay.statemachine.command.Command.Expect;
+import dev.mainstay.statemachine.command.Command.Write;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
+
+/// The effects of a large transaction, merged by key from its write buffer and its read set.
+record BufferedEffects(WriteBuffer buffer, ReadSet readSet) implements SpilledEffects {
+
+    @Override
+    public Iterator<OfKey> iterator() {
+        return new Merge(buffer.writes(new byte[0], null), readSet.keys());
+    }
+
+    @Override
+    public long bytes() {
+        return buffer.bytes() + readSet.bytes();
+    }
+
+    private static final class Merge implements Iterator<OfKey> {
+
+        private final Iterator<Write> writes;
+        private final Iterator<Expect> expects;
+        private @Nullable Write write;
+        private @Nullable Expect expect;
+
+        private Merge(Iterator<Write> writes, Iterator<Expect> expects) {
+            this.writes = writes;
+            this.expects = expects;
+        }
+
+        @Override
+        public boolean hasNext() {
+            write = write == null && writes.hasNext() ? writes.next() : write;
+            expect = expect == null && expects.hasNext() ? expects.next() : expect;
+            return write != null || expect != null;
+        }
+
+        @Override
+        public OfKey next() {
+            var _ = hasNext();
+            OfKey next;
+            if (write != null && (expect == null || write.key().compareTo(expect.key()) <= 0)) {
+                boolean isExpected = expect != null && expect.key().equals(write.key());
+                next = new OfKey(write.key(), write, isExpected ? expect : null);
+            } else if (expect != null) {
+                next = new OfKey(expect.key(), null, expect);
+            } else {
+                throw new NoSuchElementException();
+            }
+            write = next.write() == null ? write : null;
+            expect = next.expect() == null ? expect : null;
+            return next;
+        }
+    }
+}
