@@ -198,6 +198,9 @@ public final class SqlEngine implements Engine {
             var _ = StatementLocks.forReading(named, catalog).take(work.transaction(), true);
             throw e;
         }
+        if (source.isCursor()) {
+            query.fractionWanted = Double.parseDouble(work.env().setting("cursor_tuple_fraction"));
+        }
         var columns = columns(Planner.columns(query), catalog);
         var accesses = AccessControl.accesses(query, catalog);
         try {

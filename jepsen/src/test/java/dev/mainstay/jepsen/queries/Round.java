@@ -47,6 +47,10 @@ final class Round {
         for (int left = 20; left > 0 && tables.all().size() < 3; left--) {
             tables.create(dice.percent(5) ? 0 : dice.between(3, 24));
         }
+        // Small tables get merge joins and sorted grouping mostly when the other methods are off.
+        for (int left = dice.between(0, 3); left > 0; left--) {
+            command("set " + Grammar.pick(dice, "method"));
+        }
         for (int step = 0; step < STEPS && !hasEnded; step++) {
             int choice = dice.below(100);
             if (choice < 5) {

@@ -24,7 +24,7 @@ final class BaseTable {
     /// Null unless the entry is a stored or computed table.
     final @Nullable Relation relation;
 
-    /// The finished plan of a subquery, function or other entry that has only one path; else null.
+    /// A finished plan of a subquery, function or other entry that is no table; else null.
     final @Nullable PlanDraft subPlan;
 
     /// The parameters of `subPlan` that other tables' rows set (LATERAL references).

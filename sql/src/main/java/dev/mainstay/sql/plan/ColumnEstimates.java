@@ -143,11 +143,13 @@ final class ColumnEstimates {
         if (!(inner(expression) instanceof Expr.Var column)) {
             return expression instanceof Expr.Const
                     ? 1
-                    : indexed.getOrDefault(inner(expression), DEFAULT_DISTINCT);
+                    : indexed.getOrDefault(
+                            inner(expression),
+                            level.distinctValues.getOrDefault(expression, DEFAULT_DISTINCT));
         }
         var relation = relation(column);
         if (relation == null) {
-            return DEFAULT_DISTINCT;
+            return level.distinctValues.getOrDefault(column, DEFAULT_DISTINCT);
         }
         double rows = rows(relation);
         var known = column(column);
@@ -158,6 +160,14 @@ final class ColumnEstimates {
             return rows;
         }
         return column.type() == Oids.BOOL ? 2 : Math.min(rows, DEFAULT_DISTINCT);
+    }
+
+    /// Estimates the number of distinct values in each column of a plan.
+    double[] distinct(PlanDraft step) {
+        double rows = Math.max(1, step.plan().cost().rows());
+        return step.layout().columns().stream()
+                .mapToDouble(column -> Math.min(rows, distinct(column)))
+                .toArray();
     }
 
     private static boolean isUnique(Relation relation, int attribute) {

@@ -21,8 +21,6 @@ final class Costs {
     static final double PAGE = 1.0;
     static final int PAGE_BYTES = 8192;
 
-    private static final double DEFAULT_GROUPS = 200;
-
     private final PlanContext context;
 
     Costs(PlanContext context) {
@@ -111,13 +109,42 @@ final class Costs {
     }
 
     /// @param top how many of the first rows are kept, or null for all
-    Plan.Cost sorted(Plan.Cost input, int keys, @Nullable Expr top) {
+    Plan.Cost sorted(Plan.Cost input, @Nullable Expr top) {
         double rows = Math.max(2, input.rows());
         double kept = Math.clamp(count(top, rows), 2, rows);
         double compare = 2 * OPERATOR;
-        double startup = input.total() + compare * rows * log2(kept < rows / 2 ? 2 * kept : rows);
+        double startup =
+                input.total()
+                        + compare * rows * log2(kept < rows / 2 ? 2 * kept : rows)
+                        + penalty("enable_sort");
         return new Plan.Cost(
                 startup, startup + OPERATOR * input.rows(), input.rows(), input.width());
+    }
+
+    /// @param groups how many different values the presorted keys have
+    Plan.Cost sortedIncrementally(Plan.Cost input, double groups) {
+        // Groups differ in size, so the first one is taken to be larger than the average.
+        double share = Math.min(1, 1.5 / groups);
+        double each = 2 * OPERATOR * (1 + log2(Math.max(2, input.rows() * share)));
+        double run = input.total() - input.startup() + input.rows() * each;
+        return new Plan.Cost(
+                input.startup() + run * share,
+                input.startup() + run + input.rows() * OPERATOR,
+                input.rows(),
+                input.width());
+    }
+
+    double penalty(String setting) {
+        return isEnabled(setting) ? 0 : DISABLED;
+    }
+
+    static double firstRow(Plan.Cost cost) {
+        return fraction(cost, 1 / Math.max(1, cost.rows()));
+    }
+
+    /// Returns the cost of reading this fraction of the rows.
+    static double fraction(Plan.Cost cost, double fraction) {
+        return cost.startup() + (cost.total() - cost.startup()) * fraction;
     }
 
     static double log2(double value) {
@@ -142,27 +169,40 @@ final class Costs {
                 input.width());
     }
 
-    Plan.Cost grouped(Plan.Cost input, int keys, int aggregates, boolean isSorted) {
-        double groups = keys == 0 ? 1 : Math.clamp(input.rows() / 10, 1, DEFAULT_GROUPS);
-        double work = input.rows() * OPERATOR * (keys + aggregates);
-        double startup = isSorted ? input.startup() : input.total() + work;
-        return new Plan.Cost(startup, input.total() + work + groups * TUPLE, groups, input.width());
+    /// @param columns the number of keys and aggregates
+    Plan.Cost grouped(Plan.Cost input, int columns, double groups, boolean isSorted) {
+        double read = input.total() + input.rows() * OPERATOR * columns;
+        if (isSorted) {
+            double startup = input.startup() + (read - input.startup()) / groups;
+            return new Plan.Cost(startup, read + groups * TUPLE, groups, input.width());
+        }
+        double startup = read + groups * TUPLE + penalty("enable_hashagg");
+        return new Plan.Cost(startup, startup + groups * TUPLE, groups, input.width());
     }
 
-    Plan.Cost unique(Plan.Cost input, int keys) {
+    Plan.Cost unique(Plan.Cost input, int keys, double groups) {
         return new Plan.Cost(
                 input.startup(),
                 input.total() + input.rows() * OPERATOR * keys,
-                Math.max(1, input.rows() / 10),
+                groups,
                 input.width());
     }
 
-    Plan.Cost windowed(Plan.Cost input, int calls) {
+    /// @param partitions how many parts of the input are each read in full before their first row
+    ///   is returned, or 0 if rows stream
+    Plan.Cost windowed(Plan.Cost input, int calls, double partitions) {
         return new Plan.Cost(
-                input.startup(),
+                partitions == 0 ? input.startup() : fraction(input, 1 / partitions),
                 input.total() + input.rows() * (TUPLE + OPERATOR * calls),
                 input.rows(),
                 input.width() + 8 * calls);
+    }
+
+    Plan.Cost merged(List<Plan> inputs) {
+        var all = appended(inputs);
+        double startup = inputs.stream().mapToDouble(input -> input.cost().startup()).sum();
+        double total = all.total() + all.rows() * 2 * OPERATOR * log2(inputs.size());
+        return new Plan.Cost(startup, total, all.rows(), all.width());
     }
 
     Plan.Cost appended(List<Plan> inputs) {

@@ -4,6 +4,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.Recheck;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,7 +25,7 @@ final class FromPlanner {
     final ExpressionPreprocessor preparer;
 
     private final QueryLevel level;
-    private final Costs costs;
+
     private JoinTree written;
     private List<Integer> locked = List.of();
     private @Nullable RecheckPlanner recheck;
@@ -32,7 +33,7 @@ final class FromPlanner {
 
     FromPlanner(QueryLevel level) {
         this.level = level;
-        this.costs = level.planning.costs;
+
         this.written = new JoinTreeBuilder(level).query(level.scope, level.keepsColumns());
         this.preparer = new ExpressionPreprocessor(level, level.scope);
     }
@@ -56,10 +57,15 @@ final class FromPlanner {
         return Objects.requireNonNull(recheck).plan(step.layout());
     }
 
+    /// Returns the cheapest plan for all rows, in any order.
+    PlanDraft plan(List<Expr> needed) {
+        return Candidates.cheapest(candidates(needed, UsefulOrders.Wanted.NONE));
+    }
+
+    /// Returns the [Candidates].
+    ///
     /// @param needed expressions that later steps will evaluate over the rows
-    /// @param wanted a sort order that would be useful
-    /// @param top how many leading rows are needed, or null for all
-    PlanDraft plan(List<Expr> needed, List<Expr.SortKey> wanted, @Nullable Expr top) {
+    List<PlanDraft> candidates(List<Expr> needed, UsefulOrders.Wanted wanted) {
         needed.forEach(this::use);
         long referenced = 0;
         for (int entry : locked) {
@@ -93,18 +99,26 @@ final class FromPlanner {
         var graph = new JoinGraph(level, tree);
         var gate = Simplifier.conjunction(graph.oneTimeFilters);
         if (gate instanceof Expr.Const && !gate.equals(Simplifier.TRUE)) {
-            return emptyResult();
+            return List.of(emptyResult());
         }
         if (graph.tables == 0) {
             var condition = gate.equals(Simplifier.TRUE) ? null : gate;
             var cost = new Plan.Cost(0, Costs.TUPLE, 1, 0);
-            return new PlanDraft(
-                    new Plan.Result(List.of(), condition, cost), RowLayout.EMPTY, List.of());
+            return List.of(
+                    new PlanDraft(
+                            new Plan.Result(List.of(), condition, cost),
+                            RowLayout.EMPTY,
+                            List.of()));
         }
-        var step = joined(graph, tree, wanted, top);
+        var steps = joined(graph, tree, wanted);
         return gate.equals(Simplifier.TRUE)
-                ? step
-                : step.with(new Plan.OneTimeFilter(step.plan(), gate, step.plan().cost()));
+                ? steps
+                : Candidates.map(
+                        steps,
+                        step ->
+                                step.with(
+                                        new Plan.OneTimeFilter(
+                                                step.plan(), gate, step.plan().cost())));
     }
 
     private void use(JoinTree tree) {
@@ -151,52 +165,47 @@ final class FromPlanner {
                 new Plan.Result(nulls, Simplifier.FALSE, cost), new RowLayout(columns), List.of());
     }
 
-    private PlanDraft joined(
-            JoinGraph graph, JoinTree tree, List<Expr.SortKey> wanted, @Nullable Expr top) {
-        var order = SortOrders.of(graph, wanted);
+    private List<PlanDraft> joined(JoinGraph graph, JoinTree tree, UsefulOrders.Wanted wanted) {
+        level.orders.equate(graph.classes);
+        var useful = new UsefulOrders(graph, wanted);
         var selectivity = new Selectivity(new ColumnEstimates(level));
-        var finder = new TablePaths(graph, selectivity, order);
-        var scans = new ScanPlanner(level);
+        var finder = new TablePaths(graph, selectivity, useful);
+        var subqueries = new SubqueryPaths(graph, selectivity, useful, finder);
         var tables = new ArrayList<JoinRelation>();
         for (long rest = graph.tables; rest != 0; rest &= rest - 1) {
             int entry = level.entry(rest & -rest);
-            var table = scans.table(entry, columns(entry), graph.filters(rest & -rest));
-            finder.find(table);
-            var relation = new JoinRelation(table.bit, table.rows);
-            relation.paths.addAll(table.paths);
-            tables.add(relation);
+            if (level.member(entry).entry() instanceof RangeEntry.Table source) {
+                var stored = level.planning.relation(source.relation());
+                var table =
+                        new BaseTable(
+                                level,
+                                entry,
+                                columns(entry),
+                                graph.filters(rest & -rest),
+                                stored,
+                                null,
+                                List.of());
+                finder.find(table, stored);
+                tables.add(new JoinRelation(table.bit, table.rows));
+                tables.getLast().paths.addAll(table.paths);
+            } else {
+                tables.add(subqueries.find(entry, columns(entry)));
+            }
         }
         var relation =
                 tables.size() == 1
                         ? tables.getFirst()
-                        : new JoinSearch(graph, selectivity).search(tables, tree);
-        var path = choose(relation, order, top);
-        var step = new PathBuilder(graph).build(path);
-        boolean isOrdered = SortOrders.satisfies(path.order(), order);
-        return new PlanDraft(step.plan(), step.layout(), isOrdered ? wanted : List.of());
-    }
-
-    /// Returns the cheapest path for the needed rows, counting a sort where one is required.
-    private Path choose(JoinRelation relation, List<Path.Order> order, @Nullable Expr top) {
-        Path best = null;
-        double least = 0;
+                        : new JoinSearch(graph, selectivity, useful).search(tables, tree);
+        var steps = new ArrayList<PlanDraft>();
         for (var path : relation.paths) {
-            if (path.requiredOuter() != 0) {
-                continue;
-            }
-            var cost = path.cost();
-            if (!SortOrders.satisfies(path.order(), order)) {
-                cost = costs.sorted(cost, order.size(), top);
-            }
-            double total = top == null ? cost.total() : costs.limited(cost, null, top).total();
-            if (best == null || total < least) {
-                best = path;
-                least = total;
+            if (path.requiredOuter() == 0) {
+                var step = new PathBuilder(graph).build(path);
+                steps.add(new PlanDraft(step.plan(), step.layout(), path.order()));
             }
         }
-        if (best == null) {
+        if (steps.isEmpty()) {
             throw new IllegalStateException("no way to read the tables");
         }
-        return best;
+        return steps;
     }
 }

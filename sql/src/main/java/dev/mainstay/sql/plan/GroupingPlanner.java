@@ -74,11 +74,6 @@ final class GroupingPlanner {
                 || !query.groupingSets.isEmpty();
     }
 
-    /// Returns the input order that grouping wants: none, because it always hashes.
-    List<Expr.SortKey> order() {
-        return List.of();
-    }
-
     private Expr key(int group) {
         var key = grouped.get(group);
         if (key == null) {
@@ -88,7 +83,13 @@ final class GroupingPlanner {
     }
 
     /// Adds the grouping step, and rewrites `targets` in terms of its output.
-    PlanDraft plan(PlanDraft input, List<Expr> targets, @Nullable Expr having) {
+    ///
+    /// @param order the keys of GROUP BY
+    List<PlanDraft> plan(
+            List<PlanDraft> inputs,
+            List<Expr.SortKey> order,
+            List<Expr> targets,
+            @Nullable Expr having) {
         for (int i = 0; i < targets.size(); i++) {
             targets.set(i, overGroups(targets.get(i), query.targets.get(i).group()));
         }
@@ -99,7 +100,30 @@ final class GroupingPlanner {
             collect(condition);
         }
         var ready =
-                PlanDraft.any(keys, PlanDraft::hasSet) ? input.withColumns(keys, costs()) : input;
+                PlanDraft.any(keys, PlanDraft::hasSet)
+                        ? Candidates.map(inputs, input -> input.withColumns(keys, costs()))
+                        : inputs;
+        var sorts = new SortPlanner(level, level.orders);
+        var cheapest = Candidates.cheapest(ready);
+        double groups = sorts.groups(order, cheapest.plan().cost());
+        var steps = new ArrayList<PlanDraft>();
+        if (!hasSets && !query.groupBy.isEmpty()) {
+            var sorted = level.orders.expressions(order);
+            for (var input : sorts.grouped(ready, order)) {
+                var step = aggregate(input, groups, true);
+                steps.add(
+                        new PlanDraft(
+                                step.plan(),
+                                step.layout(),
+                                SortOrders.leading(input.order(), sorted::contains)));
+            }
+        }
+        steps.add(aggregate(cheapest, groups, false));
+        return Candidates.map(
+                steps, step -> condition == null ? step : step.filtered(condition, costs()));
+    }
+
+    private PlanDraft aggregate(PlanDraft ready, double groups, boolean isSorted) {
         var resolver = ready.resolver();
         var aggregates = new ArrayList<Expr.AggregateCall>(calls.size());
         for (var call : calls) {
@@ -110,8 +134,12 @@ final class GroupingPlanner {
         if (hasSets) {
             all.add(SET);
         }
-        boolean isSorted = false;
-        var cost = costs().grouped(ready.plan().cost(), keys.size(), calls.size(), isSorted);
+        var cost =
+                costs().grouped(
+                                ready.plan().cost(),
+                                keys.size() + calls.size(),
+                                groups,
+                                isSorted || keys.isEmpty());
         var plan =
                 new Plan.Aggregate(
                         ready.plan(),
@@ -121,13 +149,7 @@ final class GroupingPlanner {
                         aggregates,
                         isSorted,
                         cost);
-        var step = new PlanDraft(plan, new RowLayout(all), List.of());
-        return condition == null ? step : filtered(step, condition);
-    }
-
-    private PlanDraft filtered(PlanDraft step, Expr condition) {
-        var cost = costs().filtered(step.plan().cost(), condition);
-        return step.with(new Plan.Filter(step.plan(), step.resolver().apply(condition), cost));
+        return new PlanDraft(plan, new RowLayout(all), List.of());
     }
 
     private Costs costs() {

@@ -7,8 +7,8 @@ import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Creates the paths that join two relations: nested loops, and hash joins with either side hashed.
-/// PostgreSQL's counterpart is `joinpath.c`.
+/// Creates the paths that join two relations: nested loops, merge joins, and hash joins with either
+/// side hashed. PostgreSQL's counterpart is `joinpath.c`.
 final class JoinPaths {
 
     /// With more tables, a join is not parameterized by other tables' rows if it can run without
@@ -22,13 +22,15 @@ final class JoinPaths {
     private final JoinGraph graph;
     private final JoinRules rules;
     private final Selectivity selectivity;
-    private final PlanContext context;
+    private final Costs costs;
+    private final UsefulOrders useful;
 
-    JoinPaths(JoinGraph graph, JoinRules rules, Selectivity selectivity) {
+    JoinPaths(JoinGraph graph, JoinRules rules, Selectivity selectivity, UsefulOrders useful) {
         this.graph = graph;
         this.rules = rules;
         this.selectivity = selectivity;
-        this.context = graph.level.planning.context;
+        this.costs = graph.level.planning.costs;
+        this.useful = useful;
     }
 
     /// One join, independent of the paths of its sides.
@@ -76,11 +78,11 @@ final class JoinPaths {
     }
 
     double rows(Query.JoinKind kind, JoinRelation left, JoinRelation right, List<Clause> clauses) {
+        boolean isOuter = kind != Query.JoinKind.INNER && kind != Query.JoinKind.SEMI;
         var on = new ArrayList<Expr>();
         var filters = new ArrayList<Expr>();
         for (var clause : clauses) {
-            (clause.isFilter() && kind != Query.JoinKind.INNER ? filters : on)
-                    .add(clause.expression);
+            (clause.isFilter() && isOuter ? filters : on).add(clause.expression);
         }
         double matched = selectivity.of(on);
         double pairs = left.rows * right.rows * matched;
@@ -108,8 +110,8 @@ final class JoinPaths {
         var kind = join == null ? Query.JoinKind.INNER : join.kind;
         if (kind == Query.JoinKind.INNER) {
             var task = task(kind, result, left, right, clauses, List.of());
-            pair(task, left, right.paths);
-            pair(task, right, left.paths);
+            pair(task, left, right);
+            pair(task, right, left);
             return;
         }
         if (join != null && kind == Query.JoinKind.SEMI && !join.equalities.isEmpty()) {
@@ -124,7 +126,7 @@ final class JoinPaths {
             (clause.isFilter() && kind != Query.JoinKind.SEMI ? filters : on).add(clause);
         }
         var task = task(kind, result, left, right, on, filters);
-        pair(task, left, right.paths);
+        pair(task, left, right);
         if (kind == Query.JoinKind.LEFT) {
             hash(task.as(Query.JoinKind.RIGHT), right, left);
         }
@@ -144,8 +146,8 @@ final class JoinPaths {
         }
         if (isAlreadyUnique(input, join)) {
             var task = task(Query.JoinKind.INNER, result, left, right, clauses, List.of());
-            pair(task, left, right.paths);
-            pair(task, right, left.paths);
+            pair(task, left, right);
+            pair(task, right, left);
             return;
         }
         var cost = input.cost();
@@ -160,8 +162,8 @@ final class JoinPaths {
         var unique = new JoinRelation(right.tables, rows);
         unique.paths.add(once);
         var task = task(Query.JoinKind.INNER, result, left, unique, clauses, List.of());
-        pair(task, left, unique.paths);
-        pair(task, unique, left.paths);
+        pair(task, left, unique);
+        pair(task, unique, left);
     }
 
     /// Returns whether the right side is already unique in the compared columns.
@@ -186,23 +188,54 @@ final class JoinPaths {
         return distinct;
     }
 
-    private void pair(Task task, JoinRelation looping, List<Path> inners) {
-        for (var outer : looping.paths) {
+    private void pair(Task task, JoinRelation left, JoinRelation right) {
+        var inners = right.unorderedChoices();
+        for (var outer : left.paths) {
             for (var inner : inners) {
-                if (TableSets.overlap(outer.requiredOuter(), inner.tables())) {
-                    continue;
-                }
-                loop(task, outer, inner);
-                if (!TableSets.overlap(inner.requiredOuter(), outer.tables())) {
-                    hash(task, outer, inner);
+                if (!TableSets.overlap(outer.requiredOuter(), inner.tables())) {
+                    loop(task, outer, inner);
                 }
             }
+        }
+        hash(task, left, right);
+        if (task.keys() > 0 && costs.isEnabled("enable_mergejoin")) {
+            merge(task, left, right);
+        }
+    }
+
+    private void merge(Task task, JoinRelation left, JoinRelation right) {
+        if (!left.hasOrder() && !right.hasOrder() && costs.isEnabled("enable_hashjoin")) {
+            // Sorting both sides is never better than hashing one.
+            return;
+        }
+        var equalities =
+                task.on().stream()
+                        .filter(clause -> isHashable(clause, left.tables, right.tables))
+                        .toList();
+        for (var merge : new MergeJoinPaths(graph.level).find(left, right, equalities)) {
+            double total = merge.total() + task.result().rows * (Costs.TUPLE + task.restCost());
+            var order =
+                    task.kind() == Query.JoinKind.FULL
+                            ? List.<Path.Order>of()
+                            : merge.left().order();
+            join(
+                    task,
+                    merge.left(),
+                    merge.right(),
+                    false,
+                    merge.keys(),
+                    task.on(),
+                    0,
+                    merge.startup(),
+                    total,
+                    order);
         }
     }
 
     private void hash(Task task, JoinRelation probing, JoinRelation hashed) {
-        for (var outer : probing.paths) {
-            for (var inner : hashed.paths) {
+        var inners = hashed.unorderedChoices();
+        for (var outer : probing.unorderedChoices()) {
+            for (var inner : inners) {
                 if (!TableSets.overlap(outer.requiredOuter(), inner.tables())
                         && !TableSets.overlap(inner.requiredOuter(), outer.tables())) {
                     hash(task, outer, inner);
@@ -272,16 +305,19 @@ final class JoinPaths {
         double pairs = outerRows * innerRows;
         boolean endsEarly =
                 task.kind() == Query.JoinKind.SEMI || task.kind() == Query.JoinKind.ANTI;
-        double scannedFraction = endsEarly ? 0.5 : 1;
+        // Without a condition left to check, the first right row decides.
+        double scannedFraction = !endsEarly ? 1 : on.isEmpty() ? Math.min(0.5, 1 / innerRows) : 0.5;
+        double restart = inner instanceof Path.Materialized ? 0 : inner.cost().startup();
         double total =
                 left.cost().total()
-                        + inner.cost().total() * scannedFraction
-                        + (outerRows - 1) * again * scannedFraction
+                        + Costs.fraction(inner.cost(), scannedFraction)
+                        + (outerRows - 1) * (restart + (again - restart) * scannedFraction)
                         + pairs * scannedFraction * (condition + Costs.TUPLE)
-                        + penalty("enable_nestloop");
+                        + costs.penalty("enable_nestloop");
         // A full join ends with its unmatched right rows, whose left columns are NULL.
         var order = isFull ? List.<Path.Order>of() : left.order();
-        join(task, left, inner, false, on, requiredOuter, left.cost().startup(), total, order);
+        double startup = left.cost().startup() + inner.cost().startup();
+        join(task, left, inner, false, List.of(), on, requiredOuter, startup, total, order);
     }
 
     /// Returns the conditions that the parameterized right side does not enforce already.
@@ -303,10 +339,6 @@ final class JoinPaths {
             }
         }
         return open;
-    }
-
-    private double penalty(String setting) {
-        return context.isEnabled(setting) ? 0 : Costs.DISABLED;
     }
 
     /// Returns whether the path produces at most one row.
@@ -347,8 +379,18 @@ final class JoinPaths {
                         - left.cost().startup()
                         + left.cost().rows() * Costs.OPERATOR * keys
                         + task.result().rows * (Costs.TUPLE + task.restCost())
-                        + penalty("enable_hashjoin");
-        join(task, left, right, true, task.on(), requiredOuter, startup, total, List.of());
+                        + costs.penalty("enable_hashjoin");
+        join(
+                task,
+                left,
+                right,
+                true,
+                List.of(),
+                task.on(),
+                requiredOuter,
+                startup,
+                total,
+                List.of());
     }
 
     static boolean isHashable(Clause clause, long left, long right) {
@@ -363,11 +405,16 @@ final class JoinPaths {
             Path left,
             Path right,
             boolean isHash,
+            List<Path.MergeKey> mergeKeys,
             List<Clause> on,
             long requiredOuter,
             double startup,
             double total,
-            List<Path.Order> order) {
+            List<Path.Order> produced) {
+        var order =
+                requiredOuter == 0
+                        ? useful.of(produced, task.result().tables)
+                        : List.<Path.Order>of();
         if (PathPruning.isDominated(task.result().paths, startup, total, requiredOuter, order)) {
             return;
         }
@@ -389,6 +436,7 @@ final class JoinPaths {
                         left,
                         right,
                         isHash,
+                        mergeKeys,
                         on,
                         task.filters(),
                         left.tables() | right.tables(),

@@ -16,6 +16,31 @@ final class JoinRelation {
         this.rows = rows;
     }
 
+    /// Returns the paths without those that were kept only for their order.
+    List<Path> unorderedChoices() {
+        if (!hasOrder()) {
+            return paths;
+        }
+        var choices = new ArrayList<Path>(paths.size());
+        for (var path : paths) {
+            if (path.order().isEmpty()
+                    || paths.stream().noneMatch(other -> isCheaper(other, path))) {
+                choices.add(path);
+            }
+        }
+        return choices;
+    }
+
+    private static boolean isCheaper(Path rival, Path ordered) {
+        return rival.requiredOuter() == 0
+                && rival.cost().total() < ordered.cost().total()
+                && rival.cost().startup() <= ordered.cost().startup();
+    }
+
+    boolean hasOrder() {
+        return paths.stream().anyMatch(path -> !path.order().isEmpty());
+    }
+
     /// Returns the cheapest unparameterized path, or null.
     @org.jspecify.annotations.Nullable
     Path cheapest() {

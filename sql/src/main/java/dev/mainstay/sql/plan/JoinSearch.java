@@ -18,10 +18,10 @@ final class JoinSearch {
     private final JoinPaths paths;
     private final Map<Long, JoinRelation> relations = new HashMap<>();
 
-    JoinSearch(JoinGraph graph, Selectivity selectivity) {
+    JoinSearch(JoinGraph graph, Selectivity selectivity, UsefulOrders useful) {
         this.graph = graph;
         this.rules = new JoinRules(graph.outerJoins);
-        this.paths = new JoinPaths(graph, rules, selectivity);
+        this.paths = new JoinPaths(graph, rules, selectivity, useful);
     }
 
     JoinRelation search(List<JoinRelation> tables, JoinTree tree) {

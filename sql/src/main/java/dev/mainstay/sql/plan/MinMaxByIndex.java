@@ -53,6 +53,9 @@ final class MinMaxByIndex {
         }
         var calls = new ArrayList<Expr.AggregateCall>();
         query.targets.forEach(target -> collect(target.expression(), calls));
+        if (query.having != null) {
+            collect(query.having, calls);
+        }
         var steps = new ArrayList<PlanDraft>();
         double total = 0;
         for (var call : calls) {
@@ -74,25 +77,27 @@ final class MinMaxByIndex {
     }
 
     private boolean isSimple() {
-        return query.groupBy.isEmpty()
+        return !(level.planning.isReplanning && hasSubquery())
+                && query.groupBy.isEmpty()
                 && query.groupingSets.isEmpty()
-                && query.having == null
                 && !query.hasWindows
                 && !query.hasSetReturning
                 && query.ctes.isEmpty()
-                && level.pushed.stream().noneMatch(condition -> condition.isTaken)
                 && !level.isVolatile
                 && query.from.size() == 1
                 && query.from.getFirst() instanceof Query.FromItem.Entry entry
-                && isPlain(query.range.get(entry.entry() - 1));
+                && canReadAgain(query.range.get(entry.entry() - 1));
     }
 
-    /// Returns whether an entry is a table, or a view or subquery that may have an index's order.
-    private static boolean isPlain(RangeEntry entry) {
+    private boolean hasSubquery() {
+        return query.hasSubLinks
+                || query.range.stream().anyMatch(RangeEntry.Subquery.class::isInstance);
+    }
+
+    private static boolean canReadAgain(RangeEntry entry) {
         return entry instanceof RangeEntry.Table
                 || (entry instanceof RangeEntry.Subquery source
-                        && !source.query().hasAggregates
-                        && source.query().rowMarks.isEmpty());
+                        && !RowLockPlanner.hasLockingClause(source.query()));
     }
 
     private static void collect(Expr expression, List<Expr.AggregateCall> calls) {
@@ -112,17 +117,20 @@ final class MinMaxByIndex {
                 || call.filter() != null
                 || call.levelsUp() != 0
                 || ExprTree.contains(
-                        call,
+                        call.arguments().getFirst(),
                         part ->
                                 part instanceof Expr.SubLink
-                                        || (part instanceof Expr.AggregateCall other
-                                                && other.levelsUp() > 0))) {
+                                        || part instanceof Expr.AggregateCall)) {
             return null;
         }
         var inner =
                 new QueryLevel(level.planning, level, ordered(call, sorting), level.scope.parent);
+        // Aggregates inside are not tried in turn, or the work would multiply at each level.
+        boolean wasReplanning = level.planning.isReplanning;
+        level.planning.isReplanning = true;
         var step = Planner.plan(inner);
-        return inner.arguments().isEmpty() && !hasSort(step.plan()) ? step : null;
+        level.planning.isReplanning = wasReplanning;
+        return !inner.arguments().isEmpty() || hasSort(step.plan()) ? null : step;
     }
 
     private Query ordered(Expr.AggregateCall call, int sorting) {

@@ -68,7 +68,7 @@ final class ModifyPlanner {
                 values.set(target.attribute() - 1, source.preparer.apply(target.expression()));
             }
         }
-        var rows = source.plan(values, List.of(), null).project(values, level.planning.costs);
+        var rows = source.plan(values).project(values, level.planning.costs);
         var stored = new ReturningResolver(RowLayout.EMPTY);
         return new Plan.Modify(
                 query.command,
@@ -97,7 +97,7 @@ final class ModifyPlanner {
         var needed = new ArrayList<>(values);
         returning.forEach(expression -> collectOtherColumns(expression, needed));
         source.lock(List.of(entry));
-        var rows = source.plan(needed, List.of(), null);
+        var rows = source.plan(needed);
         return new Plan.Modify(
                 query.command,
                 table,
@@ -140,7 +140,7 @@ final class ModifyPlanner {
         var all = new ArrayList<>(old);
         all.addAll(values);
         returning.forEach(expression -> collectOtherColumns(expression, all));
-        var rows = source.plan(all, List.of(), null).project(all, level.planning.costs);
+        var rows = source.plan(all).project(all, level.planning.costs);
         return new Plan.Modify(
                 query.command,
                 table,
@@ -170,7 +170,7 @@ final class ModifyPlanner {
             needed.addAll(Simplifier.conjuncts(when));
             actions.add(new Query.MergeAction(action.isMatched(), action.command(), when, targets));
         }
-        var rows = source.plan(needed, List.of(), null);
+        var rows = source.plan(needed);
         var steps = new ArrayList<Plan.MergeStep>();
         for (var action : actions) {
             var columns = action.targets().stream().mapToInt(Query.Target::attribute).toArray();

@@ -25,7 +25,14 @@ sealed interface Path {
 
     /// One key of a sort order, PostgreSQL's `PathKey`. `expression` stands for its whole
     /// equivalence class.
-    record Order(Expr expression, int family, boolean isDescending, boolean areNullsFirst) {}
+    record Order(Expr expression, int family, boolean isDescending, boolean areNullsFirst) {
+        Order on(Expr other) {
+            return new Order(other, family, isDescending, areNullsFirst);
+        }
+    }
+
+    /// An equality of a merge join, with the keys by which it needs the two sides sorted.
+    record MergeKey(Clause clause, Expr.SortKey left, Expr.SortKey right) {}
 
     /// Reads one table. `use` is null if no index is used.
     record Scan(
@@ -72,13 +79,14 @@ sealed interface Path {
         }
     }
 
-    /// A nested loop or hash join. `on` decides which rows match; `filters` apply to the join's
-    /// result.
+    /// A hash join, a merge join if it has `mergeKeys`, or else a nested loop. `on` decides which
+    /// rows match; `filters` apply to the join's result.
     record Join(
             Query.JoinKind kind,
             Path left,
             Path right,
             boolean isHash,
+            List<MergeKey> mergeKeys,
             List<Clause> on,
             List<Clause> filters,
             long tables,
@@ -87,6 +95,25 @@ sealed interface Path {
             List<Order> order,
             List<Clause> applied)
             implements Path {}
+
+    /// Sorts an unparameterized input for a merge join.
+    record Sorted(Path input, List<Expr.SortKey> keys, Plan.Cost cost, List<Order> order)
+            implements Path {
+        @Override
+        public long tables() {
+            return input.tables();
+        }
+
+        @Override
+        public long requiredOuter() {
+            return 0;
+        }
+
+        @Override
+        public List<Clause> applied() {
+            return List.of();
+        }
+    }
 
     /// Materializes the input for a nested loop that reads it repeatedly.
     record Materialized(Path input, Plan.Cost cost) implements Path {

@@ -102,7 +102,9 @@ final class PathBuilder {
                 switch (path) {
                     case Path.Scan scan -> scan(scan);
                     case Path.IndexOr branches -> branches(branches);
+                    case Path.Join join when !join.mergeKeys().isEmpty() -> merge(join);
                     case Path.Join join -> join.isHash() ? hash(join) : loop(join);
+                    case Path.Sorted sorted -> sort(sorted);
                     case Path.Materialized kept -> {
                         var input = build(kept.input());
                         yield input.with(new Plan.Materialize(input.plan(), kept.cost()));
@@ -118,6 +120,7 @@ final class PathBuilder {
             case Path.Scan _, Path.IndexOr _ -> path.tables();
             case Path.Materialized kept -> visible(kept.input());
             case Path.Deduplicated once -> visible(once.input());
+            case Path.Sorted sorted -> visible(sorted.input());
             case Path.Join join ->
                     isLeftOnly(join)
                             ? visible(join.left())
@@ -394,6 +397,45 @@ final class PathBuilder {
                         false,
                         path.cost());
         return joined(path, plan, left, right);
+    }
+
+    private PlanDraft merge(Path.Join path) {
+        var left = build(path.left());
+        var right = build(path.right());
+        var keys = path.mergeKeys();
+        var rest = new ArrayList<>(path.on());
+        keys.forEach(key -> rest.remove(key.clause()));
+        var leftKeys = keys.stream().map(Path.MergeKey::left).toList();
+        var rightKeys = keys.stream().map(key -> key.right().expression()).toList();
+        var plan =
+                new Plan.MergeJoin(
+                        kind(path),
+                        left.plan(),
+                        right.plan(),
+                        ExprTree.keys(leftKeys, resolver(left.layout(), null)),
+                        resolver(right.layout(), null).all(rightKeys),
+                        condition(rest, resolver(left.layout(), right.layout())),
+                        path.cost());
+        return joined(path, plan, left, right);
+    }
+
+    private PlanDraft sort(Path.Sorted path) {
+        var input = build(path.input());
+        var computed =
+                path.keys().stream()
+                        .map(Expr.SortKey::expression)
+                        .filter(key -> input.layout().indexOf(key) < 0)
+                        .toList();
+        var ready = computed.isEmpty() ? input : with(input, computed, computed);
+        var sort =
+                new Plan.Sort(
+                        ready.plan(),
+                        SortPlanner.resolved(ready, path.keys()),
+                        0,
+                        null,
+                        path.cost());
+        // The computed keys must go: above an outer join they would be NULL instead of their value.
+        return ready.with(sort).project(input.layout().columns(), level.planning.costs);
     }
 
     /// Removes duplicates by grouping on the compared columns. The other columns come from any row

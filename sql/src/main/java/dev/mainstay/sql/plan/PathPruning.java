@@ -5,7 +5,7 @@ import java.util.List;
 /// Drops paths that are in no respect better than another. PostgreSQL's counterpart is `add_path`.
 final class PathPruning {
 
-    private static final double FUZZ_FACTOR = 1.01;
+    static final double FUZZ_FACTOR = 1.01;
 
     private PathPruning() {}
 

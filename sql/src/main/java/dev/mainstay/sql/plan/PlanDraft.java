@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 
 /// A plan under construction, with the query's expressions that its columns hold and that its rows
 /// are sorted by. PostgreSQL keeps these in a path's `PathTarget` and `pathkeys`.
-record PlanDraft(Plan plan, RowLayout layout, List<Expr.SortKey> order) {
+record PlanDraft(Plan plan, RowLayout layout, List<Path.Order> order) {
 
     SlotResolver resolver() {
         return new SlotResolver(layout, null, null);
@@ -24,20 +24,9 @@ record PlanDraft(Plan plan, RowLayout layout, List<Expr.SortKey> order) {
         return new PlanDraft(next, layout, List.of());
     }
 
-    boolean isOrderedBy(List<Expr.SortKey> keys) {
-        if (keys.size() > order.size()) {
-            return false;
-        }
-        for (int i = 0; i < keys.size(); i++) {
-            var key = keys.get(i);
-            var have = order.get(i);
-            if (key.operator() != have.operator()
-                    || key.areNullsFirst() != have.areNullsFirst()
-                    || !key.expression().equals(have.expression())) {
-                return false;
-            }
-        }
-        return true;
+    PlanDraft filtered(Expr condition, Costs costs) {
+        var cost = costs.filtered(plan.cost(), condition);
+        return with(new Plan.Filter(plan, resolver().apply(condition), cost));
     }
 
     /// Returns a plan that produces exactly these expressions.

@@ -31,7 +31,10 @@ public final class Planner {
 
     static PlanDraft plan(QueryLevel level) {
         return switch (level.scope.query.command) {
-            case SELECT -> new QueryPlanner(level).plan();
+            case SELECT ->
+                    Candidates.least(
+                            new QueryPlanner(level).plan(),
+                            cost -> Costs.fraction(cost, level.scope.query.fractionWanted));
             case INSERT, UPDATE, DELETE, MERGE -> new ModifyPlanner(level).plan();
         };
     }

@@ -19,8 +19,8 @@ final class PlannerState {
     /// Whether any query of the statement has a locking clause.
     boolean locksRows;
 
-    /// Whether a [ParameterizedSubquery] is being planned. Nested ones would take exponential time.
-    boolean isParameterizing;
+    /// Whether a query is being planned a second time, for [SubqueryPaths] or [MinMaxByIndex].
+    boolean isReplanning;
 
     final Expansion expansion = new Expansion();
     private int parameters;

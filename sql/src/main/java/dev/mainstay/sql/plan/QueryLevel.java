@@ -46,6 +46,15 @@ final class QueryLevel {
     /// The positions of the result columns that the enclosing level needs, or null for all.
     @Nullable Set<Integer> wanted;
 
+    /// The orders that the enclosing level could use. Each key is the [Expr.Slot] of a result
+    /// column.
+    List<List<Expr.SortKey>> wantedOrders = List.of();
+
+    final SortOrders orders = new SortOrders();
+
+    /// The estimated number of distinct values in the columns of subqueries.
+    final Map<Expr, Double> distinctValues = new HashMap<>();
+
     /// Whether two runs with the same parameters may produce different rows.
     boolean isVolatile;
 

@@ -4,7 +4,6 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +19,7 @@ final class QueryPlanner {
     private final QueryLevel level;
     private final Query query;
     private final Costs costs;
+    private final SortPlanner sorts;
     private final Map<Integer, Expr> grouped = new HashMap<>();
     private @Nullable Expr limit;
     private @Nullable Expr offset;
@@ -28,24 +28,30 @@ final class QueryPlanner {
         this.level = level;
         this.query = level.scope.query;
         this.costs = level.planning.costs;
+        this.sorts = new SortPlanner(level, level.orders);
     }
 
-    /// Plans the query's result, without junk columns.
-    PlanDraft plan() {
+    /// Plans the query's result, without junk columns. Returns the [Candidates].
+    List<PlanDraft> plan() {
         new CtePlanner(level.scope).plan();
-        PlanDraft step;
+        List<PlanDraft> steps;
         List<Expr> targets;
         if (query.setOperation != null) {
             targets = targets(new ExpressionPreprocessor(level, level.scope));
-            step = new SetOperationPlanner(level).plan(query.setOperation, targets, query);
+            var wanted = level.orders.bySlots(wantedOrders(targets), targets);
+            steps = new SetOperationPlanner(level).plan(query.setOperation, targets, wanted);
             prepareLimit();
-            step = sorted(step, keys(query.orderBy));
+            steps = sorts.sorted(steps, keys(query.orderBy), top());
         } else {
             var source = new FromPlanner(level);
             targets = targets(source.preparer);
             prepareLimit();
-            step = above(source, targets);
+            steps = above(source, targets);
         }
+        return Candidates.map(steps, step -> result(step, targets));
+    }
+
+    private PlanDraft result(PlanDraft step, List<Expr> targets) {
         if (query.isWithTies) {
             var order = anyKeys(query.orderBy);
             var columns = new LinkedHashSet<>(targets);
@@ -74,10 +80,11 @@ final class QueryPlanner {
                         || !query.rowMarks.isEmpty()
                         || !query.groupingSets.isEmpty();
         if (dependsOnAll) {
-            return plan();
+            return Candidates.fastest(plan());
         }
         new CtePlanner(level.scope).plan();
-        return new FromPlanner(level).plan(List.of(), List.of(), null).project(List.of(), costs);
+        var steps = new FromPlanner(level).candidates(List.of(), UsefulOrders.Wanted.NONE);
+        return Candidates.fastest(steps).project(List.of(), costs);
     }
 
     private List<Expr> targets(ExpressionPreprocessor preprocessor) {
@@ -128,7 +135,7 @@ final class QueryPlanner {
         return results;
     }
 
-    private PlanDraft above(FromPlanner source, List<Expr> targets) {
+    private List<PlanDraft> above(FromPlanner source, List<Expr> targets) {
         var pushdown = new Pushdown(query, targets, results(targets));
         pushdown.take(level.pushed);
         pushdown.having.addAll(Simplifier.conjuncts(source.preparer.optional(query.having)));
@@ -139,42 +146,84 @@ final class QueryPlanner {
         needed.addAll(Simplifier.conjuncts(having));
         var locks = new RowLockPlanner(level);
         source.lock(locks.entries());
-        var wanted = keys(query.orderBy);
-        PlanDraft step;
-        if (GroupingPlanner.isNeeded(query) && GroupingPlanner.isDegenerate(query)) {
-            var cost = new Plan.Cost(0, Costs.TUPLE, 1, 0);
-            step =
-                    new PlanDraft(
-                            new Plan.Result(List.of(), having, cost), RowLayout.EMPTY, List.of());
-        } else if (GroupingPlanner.isNeeded(query)) {
-            var grouping = new GroupingPlanner(level, query, grouped);
-            step = source.plan(needed, grouping.order(), null);
-            var extremes = new MinMaxByIndex(level, source.preparer).plan(step.plan().cost());
-            step =
-                    extremes == null
-                            ? grouping.plan(step, targets, having)
-                            : known(targets, extremes);
-            // Grouping has rewritten the sort expressions.
-            wanted = keys(query.orderBy);
-        } else {
-            boolean isFirst = query.hasWindows || !query.distinct.isEmpty();
-            step = source.plan(needed, isFirst ? List.of() : wanted, isFirst ? null : top());
-        }
+        var steps =
+                GroupingPlanner.isNeeded(query)
+                        ? groups(source, targets, needed, having)
+                        : source.candidates(
+                                needed,
+                                new UsefulOrders.Wanted(
+                                        wantedOrders(targets),
+                                        query.isDistinctOn ? List.of() : keys(query.distinct)));
         if (query.hasWindows) {
-            step = new WindowPlanner(level, query, source.preparer, this).plan(step, targets);
+            steps =
+                    new WindowPlanner(level, query, source.preparer, this)
+                            .plan(steps, targets, results(targets));
         }
         if (!query.distinct.isEmpty()) {
-            step = distinct(step, targets);
+            steps = distinct(steps, targets);
         }
-        return locks.plan(sorted(step, wanted), source);
+        steps = sorts.sorted(steps, keys(query.orderBy), top());
+        if (locks.entries().isEmpty()) {
+            return steps;
+        }
+        var best = Candidates.least(steps, cost -> costs.limited(cost, offset, limit).total());
+        // The newest version of a row may belong elsewhere in the order.
+        return List.of(best.unordered(locks.plan(best, source).plan()));
     }
 
-    /// Plans a single row in which `values` replace the aggregates.
-    private PlanDraft known(List<Expr> targets, Map<Expr, Expr> values) {
+    /// Returns the orders in which the steps above the joins, or the enclosing level, want rows.
+    private List<List<Expr.SortKey>> wantedOrders(List<Expr> targets) {
+        var orders = new ArrayList<List<Expr.SortKey>>();
+        query.windows.forEach(window -> orders.add(keys(WindowPlanner.order(window))));
+        orders.add(query.isDistinctOn ? distinctOnOrder() : keys(query.orderBy));
+        if (query.orderBy.isEmpty()) {
+            var results = results(targets);
+            level.wantedOrders.forEach(order -> orders.add(SortOrders.byColumns(order, results)));
+        }
+        return orders;
+    }
+
+    private List<PlanDraft> groups(
+            FromPlanner source, List<Expr> targets, List<Expr> needed, @Nullable Expr having) {
+        if (GroupingPlanner.isDegenerate(query)) {
+            return List.of(oneRow(having));
+        }
+        var grouping = new GroupingPlanner(level, query, grouped);
+        boolean canSort = !query.groupBy.isEmpty() && query.groupingSets.size() <= 1;
+        var keys = keys(query.groupBy);
+        var inputs =
+                source.candidates(
+                        needed,
+                        canSort
+                                ? new UsefulOrders.Wanted(wantedOrders(targets), keys)
+                                : UsefulOrders.Wanted.NONE);
+        var extremes =
+                new MinMaxByIndex(level, source.preparer)
+                        .plan(Candidates.cheapest(inputs).plan().cost());
+        var step = extremes == null ? null : known(targets, having, extremes);
+        return step == null ? grouping.plan(inputs, keys, targets, having) : List.of(step);
+    }
+
+    private static PlanDraft oneRow(@Nullable Expr condition) {
+        var cost = new Plan.Cost(0, Costs.TUPLE, 1, 0);
+        return new PlanDraft(
+                new Plan.Result(List.of(), condition, cost), RowLayout.EMPTY, List.of());
+    }
+
+    /// Plans a single row in which `values` replace the aggregates. Returns null if an aggregate is
+    /// left, such as one that is written inside a subquery.
+    private @Nullable PlanDraft known(
+            List<Expr> targets, @Nullable Expr having, Map<Expr, Expr> values) {
+        var all = new ArrayList<>(targets);
+        all.addAll(Simplifier.conjuncts(having));
+        if (PlanDraft.any(
+                all,
+                e -> ExprTree.contains(known(e, values), Expr.AggregateCall.class::isInstance))) {
+            return null;
+        }
         targets.replaceAll(target -> known(target, values));
         grouped.replaceAll((_, target) -> known(target, values));
-        var cost = new Plan.Cost(0, Costs.TUPLE, 1, 0);
-        return new PlanDraft(new Plan.Result(List.of(), null, cost), RowLayout.EMPTY, List.of());
+        return oneRow(having == null ? null : known(having, values));
     }
 
     private static Expr known(Expr expression, Map<Expr, Expr> values) {
@@ -228,75 +277,32 @@ final class QueryPlanner {
                 clause.areNullsFirst());
     }
 
-    private PlanDraft distinct(PlanDraft input, List<Expr> targets) {
+    private List<PlanDraft> distinct(List<PlanDraft> inputs, List<Expr> targets) {
         var keys = keys(query.distinct);
-        if (!query.isDistinctOn) {
-            var step = input.project(results(targets), costs);
-            return keys.isEmpty() ? first(step) : unique(step, keys);
-        }
-        var order = new ArrayList<>(keys(query.orderBy));
-        var seen = new HashSet<Expr>();
-        order.forEach(key -> seen.add(key.expression()));
-        for (var key : keys) {
-            if (seen.add(key.expression())) {
-                order.add(key);
-            }
-        }
-        var step = sorted(input.project(targets, costs), order);
-        return keys.isEmpty() ? first(step) : without(step, keys);
+        var columns = query.isDistinctOn ? targets : results(targets);
+        var steps = Candidates.map(inputs, input -> input.project(columns, costs));
+        var planner = new DistinctPlanner(sorts, costs);
+        return query.isDistinctOn
+                ? planner.firstBy(steps, keys, distinctOnOrder())
+                : planner.any(steps, keys);
     }
 
-    /// Keeps only the first row, for a DISTINCT whose keys are all constant.
-    private PlanDraft first(PlanDraft step) {
-        var one = new Expr.Const(Oids.INT8, -1, 1L, 0);
-        var cost = costs.limited(step.plan().cost(), null, one);
-        return step.with(new Plan.Limit(step.plan(), null, one, List.of(), cost));
-    }
-
-    private PlanDraft unique(PlanDraft step, List<Expr.SortKey> keys) {
-        if (step.isOrderedBy(keys)) {
-            return without(step, keys);
-        }
-        var places = new ArrayList<Integer>();
-        var equalities = new ArrayList<Integer>();
-        var slots = new ArrayList<Expr>();
-        var byKey = new HashMap<Expr, Integer>();
-        keys.forEach(key -> byKey.put(key.expression(), key.equality()));
-        for (var column : step.layout().columns()) {
-            int equality = byKey.getOrDefault(column, 0);
-            places.add(places.size());
-            equalities.add(equality);
-            slots.add(new Expr.Slot(0, slots.size(), column.type(), column.typmod()));
-        }
-        var cost = costs.grouped(step.plan().cost(), slots.size(), 0, false);
-        return step.unordered(
-                new Plan.Aggregate(
-                        step.plan(), slots, equalities, List.of(places), List.of(), false, cost));
-    }
-
-    private PlanDraft without(PlanDraft step, List<Expr.SortKey> keys) {
-        int[] columns = new int[keys.size()];
-        var equalities = new ArrayList<Integer>();
-        for (int i = 0; i < columns.length; i++) {
-            columns[i] = step.layout().indexOf(keys.get(i).expression());
-            equalities.add(keys.get(i).equality());
-        }
-        var cost = costs.unique(step.plan().cost(), columns.length);
-        return step.with(new Plan.Unique(step.plan(), columns, equalities, cost));
-    }
-
-    private PlanDraft sorted(PlanDraft step, List<Expr.SortKey> keys) {
-        return SortPlanner.sort(step, keys, top(), costs);
+    private List<Expr.SortKey> distinctOnOrder() {
+        var clauses = new ArrayList<>(query.orderBy);
+        clauses.addAll(query.distinct);
+        return keys(clauses);
     }
 
     /// Returns how many leading rows of a sort are needed, or null for all.
     private @Nullable Expr top() {
-        boolean canChange =
-                query.isWithTies
-                        || query.hasSetReturning
-                        || query.isDistinctOn
-                        || !query.rowMarks.isEmpty();
-        return limit == null || canChange ? null : SortPlanner.sum(limit, offset);
+        if (limit == null
+                || query.isWithTies
+                || query.hasSetReturning
+                || !query.rowMarks.isEmpty()) {
+            return null;
+        }
+        var top = SortPlanner.sum(limit, offset);
+        return VolatilityCheck.isVolatile(top) ? null : top;
     }
 
     private PlanDraft limited(PlanDraft step, List<Expr.SortKey> order) {
@@ -305,6 +311,8 @@ final class QueryPlanner {
         }
         var ties = SortPlanner.resolved(step, order);
         var cost = costs.limited(step.plan().cost(), offset, limit);
-        return step.with(new Plan.Limit(step.plan(), offset, limit, ties, cost));
+        var top = top();
+        var input = top == null ? step.plan() : SortPlanner.bounded(step.plan(), top);
+        return step.with(new Plan.Limit(input, offset, limit, ties, cost));
     }
 }

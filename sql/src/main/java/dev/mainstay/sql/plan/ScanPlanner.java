@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Builds the [BaseTable] of a range entry. Subqueries, functions, VALUES and CTEs have only one
-/// path and are planned here, as in PostgreSQL's `allpaths.c`.
+/// Plans the range entries that are no tables: subqueries, functions, VALUES and CTEs, as in
+/// PostgreSQL's `allpaths.c`.
 final class ScanPlanner {
 
     private final QueryLevel level;
@@ -70,12 +70,11 @@ final class ScanPlanner {
         }
     }
 
+    /// Returns the entry once for each of its plans. Only a subquery can have several.
+    ///
     /// @param columns the entry's columns that the query needs
-    BaseTable table(int entry, List<Expr> columns, List<Clause> filters) {
-        if (level.member(entry).entry() instanceof RangeEntry.Table source) {
-            var relation = level.planning.relation(source.relation());
-            return new BaseTable(level, entry, columns, filters, relation, null, List.of());
-        }
+    List<BaseTable> tables(
+            int entry, List<Expr> columns, List<Clause> filters, UsefulOrders useful) {
         var parameters = new ArrayList<Plan.Assign>();
         var pushed = new LinkedHashMap<Clause, PushedCondition>();
         boolean isBarrier = level.isBarrier(entry);
@@ -85,31 +84,40 @@ final class ScanPlanner {
                 pushed.put(clause, PushedCondition.of(clause.expression, entry));
             }
         }
-        var plan = plan(entry, columns, List.copyOf(pushed.values()), parameters);
+        var layout = layout(entry, columns);
+        var steps =
+                level.member(entry).entry() instanceof RangeEntry.Subquery source
+                        ? subquery(
+                                inner(entry, source, columns, List.copyOf(pushed.values())),
+                                layout,
+                                useful,
+                                parameters)
+                        : List.of(new PlanDraft(plan(entry, parameters), layout, List.of()));
         var rest = new ArrayList<>(filters);
         rest.removeIf(clause -> pushed.containsKey(clause) && pushed.get(clause).isTaken);
-        var step = new PlanDraft(plan, layout(entry, columns), List.of());
-        return new BaseTable(level, entry, columns, rest, null, step, parameters);
+        return steps.stream()
+                .map(step -> new BaseTable(level, entry, columns, rest, null, step, parameters))
+                .toList();
     }
 
-    private Plan plan(
+    private QueryLevel inner(
             int entry,
+            RangeEntry.Subquery source,
             List<Expr> columns,
-            List<PushedCondition> pushed,
-            List<Plan.Assign> parameters) {
+            List<PushedCondition> pushed) {
+        var inner = new QueryLevel(level.planning, level, source.query(), scope(entry));
+        inner.pushed = pushed;
+        inner.wanted = positions(columns);
+        if (source.isLateral() && TableReferences.of(source.query(), scope(entry)).isVolatile()) {
+            // A volatile subquery runs again for each outer row, even if only an unused column
+            // references that row.
+            lateralReferences(entry).forEach(column -> inner.parameter(level, column));
+        }
+        return inner;
+    }
+
+    private Plan plan(int entry, List<Plan.Assign> parameters) {
         return switch (level.member(entry).entry()) {
-            case RangeEntry.Subquery source -> {
-                var inner = new QueryLevel(level.planning, level, source.query(), scope(entry));
-                inner.pushed = pushed;
-                inner.wanted = positions(columns);
-                if (source.isLateral()
-                        && TableReferences.of(source.query(), scope(entry)).isVolatile()) {
-                    // A volatile subquery runs again for each outer row, even if only an unused
-                    // column references that row.
-                    lateralReferences(entry).forEach(column -> inner.parameter(level, column));
-                }
-                yield subquery(inner, parameters);
-            }
             case RangeEntry.Function source -> {
                 int width = source.types().size();
                 var calls = parameterize(entry, source.calls(), parameters);
@@ -135,8 +143,8 @@ final class ScanPlanner {
                 yield new Plan.ValuesScan(source.alias(), rows, width, cost);
             }
             case RangeEntry.CteReference source -> cteScan(entry, source);
-            case RangeEntry.Join _, RangeEntry.Table _ ->
-                    throw new IllegalStateException("has no plan of its own");
+            case RangeEntry.Join _, RangeEntry.Table _, RangeEntry.Subquery _ ->
+                    throw new IllegalStateException("is planned elsewhere");
         };
     }
 
@@ -182,12 +190,26 @@ final class ScanPlanner {
         return places;
     }
 
-    private Plan subquery(QueryLevel inner, List<Plan.Assign> parameters) {
-        var plan = Planner.plan(inner).plan();
+    private List<PlanDraft> subquery(
+            QueryLevel inner, RowLayout layout, UsefulOrders useful, List<Plan.Assign> parameters) {
+        inner.wantedOrders = useful.ofSubquery(layout.columns());
+        var steps = new QueryPlanner(inner).plan();
         level.isVolatile |= inner.isVolatile;
         inner.arguments()
                 .forEach((number, value) -> parameters.add(new Plan.Assign(number, value)));
-        return level.entries() > 1 ? RowLockPlanner.runOnce(inner, plan) : plan;
+        double[] distinct = new ColumnEstimates(inner).distinct(steps.getFirst());
+        for (int i = 0; i < layout.size(); i++) {
+            level.distinctValues.putIfAbsent(layout.columns().get(i), distinct[i]);
+        }
+        return Candidates.map(
+                steps,
+                step ->
+                        level.orders.adopt(
+                                level.entries() > 1
+                                        ? step.with(RowLockPlanner.runOnce(inner, step.plan()))
+                                        : step,
+                                inner.orders,
+                                layout.columns()));
     }
 
     /// Preprocesses expressions, and replaces their lateral references by parameters.
@@ -197,7 +219,8 @@ final class ScanPlanner {
         return ExprTree.map(expressions, e -> parameterize(preprocessor.apply(e), parameters));
     }
 
-    private Expr parameterize(Expr expression, List<Plan.Assign> parameters) {
+    /// Replaces all columns by parameters, and adds those to `parameters`.
+    Expr parameterize(Expr expression, List<Plan.Assign> parameters) {
         if (!(expression instanceof Expr.Var column)) {
             return ExprTree.map(expression, child -> parameterize(child, parameters));
         }

@@ -6,7 +6,9 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.query.SetOperator;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /// Plans UNION, INTERSECT and EXCEPT. PostgreSQL's counterpart is `prepunion.c`.
 final class SetOperationPlanner {
@@ -22,13 +24,43 @@ final class SetOperationPlanner {
         this.costs = level.planning.costs;
     }
 
+    /// The [Candidates] of an operand, and the orders of the level in whose terms they are.
+    private record Operand(
+            List<PlanDraft> steps, SortOrders orders, SortPlanner sorts, double[] distinctValues) {
+        List<Expr> columns() {
+            return steps.getFirst().layout().columns();
+        }
+
+        Operand map(UnaryOperator<PlanDraft> next) {
+            return new Operand(Candidates.map(steps, next), orders, sorts, distinctValues);
+        }
+
+        List<PlanDraft> sorted(List<Expr.SortKey> slots) {
+            return sorts.sorted(steps, SortOrders.byColumns(slots, columns()), null);
+        }
+
+        /// Returns whether a plan has at least the first key of the order without sorting.
+        boolean isPresorted(List<Expr.SortKey> slots) {
+            var wanted = orders.of(SortOrders.byColumns(slots, columns()));
+            return steps.stream().anyMatch(step -> SortOrders.shared(step.order(), wanted) > 0);
+        }
+    }
+
     /// @param targets the expressions by which later steps refer to the result's columns
-    PlanDraft plan(Query.SetOperation operation, List<Expr> targets, Query query) {
+    /// @param wanted useful orders, as in [QueryLevel#wantedOrders]
+    List<PlanDraft> plan(
+            Query.SetOperation operation, List<Expr> targets, List<List<Expr.SortKey>> wanted) {
+        var query = level.scope.query;
         if (query.limit == null && query.offset == null && isUnion(operation)) {
             pushed = level.pushed;
             pushed.forEach(condition -> condition.isTaken = true);
         }
-        return new PlanDraft(plan(operation), new RowLayout(targets), List.of());
+        var result = plan(operation, wanted);
+        for (int i = 0; i < result.distinctValues().length; i++) {
+            level.distinctValues.put(targets.get(i), result.distinctValues()[i]);
+        }
+        return Candidates.map(
+                result.steps(), step -> level.orders.adopt(step, result.orders(), targets));
     }
 
     /// Returns whether the tree has only UNIONs. Conditions are pushed into no other operation.
@@ -39,36 +71,36 @@ final class SetOperationPlanner {
                         && isUnion(node.right()));
     }
 
-    /// Plans an operand, and converts its columns to the types of the operation above.
+    /// Returns the cheapest plan for all rows of an operand.
     Plan plan(Query.SetOperation operand, Query.SetOperation.Node above) {
-        var types =
-                switch (operand) {
-                    case Query.SetOperation.Leaf leaf -> level.member(leaf.entry()).entry().types();
-                    case Query.SetOperation.Node node -> node.types();
-                };
-        var plan = plan(operand);
-        if (types.equals(above.types())) {
-            return plan;
-        }
-        var columns = new ArrayList<Expr>(types.size());
-        for (int i = 0; i < types.size(); i++) {
-            var column = new Expr.Slot(0, i, types.get(i), -1);
+        return Candidates.cheapest(converted(operand, above, List.of()).steps()).plan();
+    }
+
+    /// Plans an operand, and converts its columns to the types of the operation above.
+    private Operand converted(
+            Query.SetOperation operation,
+            Query.SetOperation.Node above,
+            List<List<Expr.SortKey>> wanted) {
+        var operand = plan(operation, wanted);
+        var columns = new ArrayList<Expr>();
+        for (var column : operand.columns()) {
+            int i = columns.size();
             columns.add(
                     ImplicitConversion.convert(
                             column, above.types().get(i), above.typmods().get(i)));
         }
-        return new Plan.Project(plan, columns, costs.project(plan.cost(), columns));
+        return operand.map(step -> step.project(columns, costs));
     }
 
-    private Plan plan(Query.SetOperation operation) {
+    private Operand plan(Query.SetOperation operation, List<List<Expr.SortKey>> wanted) {
         return switch (operation) {
-            case Query.SetOperation.Leaf leaf -> leaf(leaf.entry());
+            case Query.SetOperation.Leaf leaf -> leaf(leaf.entry(), wanted);
             case Query.SetOperation.Node node ->
-                    node.kind() == SetOperator.UNION ? union(node) : difference(node);
+                    node.kind() == SetOperator.UNION ? union(node, wanted) : difference(node);
         };
     }
 
-    private Plan leaf(int entry) {
+    private Operand leaf(int entry, List<List<Expr.SortKey>> wanted) {
         var member = level.member(entry);
         var query = ((RangeEntry.Subquery) member.entry()).query();
         var inner = new QueryLevel(level.planning, level, query, member.scope());
@@ -80,66 +112,143 @@ final class SetOperationPlanner {
         var offered = new ArrayList<PushedCondition>();
         pushed.forEach(condition -> offered.add(condition.to(entry, columns)));
         inner.pushed = offered;
-        var step = new PlanDraft(Planner.plan(inner).plan(), new RowLayout(columns), List.of());
+        inner.wantedOrders = wanted;
+        var steps = new QueryPlanner(inner).plan();
         level.isVolatile |= inner.isVolatile;
+        var operand =
+                new Operand(
+                        steps,
+                        inner.orders,
+                        new SortPlanner(inner, inner.orders),
+                        new ColumnEstimates(inner).distinct(steps.getFirst()));
         for (var condition : offered) {
-            step = condition.isTaken ? step : filtered(step, condition.condition);
+            if (!condition.isTaken) {
+                var filter = condition.over(operand.columns());
+                operand = operand.map(step -> step.filtered(filter, costs));
+            }
         }
-        return step.plan();
+        return operand;
     }
 
-    private PlanDraft filtered(PlanDraft step, Expr condition) {
-        var cost = costs.filtered(step.plan().cost(), condition);
-        return step.with(new Plan.Filter(step.plan(), step.resolver().apply(condition), cost));
+    private Operand union(Query.SetOperation.Node node, List<List<Expr.SortKey>> wanted) {
+        var inputs = new ArrayList<Operand>();
+        collect(node.left(), node, wanted, inputs);
+        collect(node.right(), node, wanted, inputs);
+        var layout = layout(node);
+        var orders = new SortOrders();
+        var steps = new ArrayList<PlanDraft>();
+        for (var plans : choices(inputs.stream().map(Operand::steps).toList())) {
+            steps.add(
+                    new PlanDraft(
+                            new Plan.Append(plans, layout.size(), costs.appended(plans)),
+                            layout,
+                            List.of()));
+        }
+        for (var order : wanted) {
+            if (inputs.stream().anyMatch(input -> input.isPresorted(order))
+                    && hasTypes(order, node)) {
+                var keys = SortOrders.byColumns(order, layout.columns());
+                var sorted = inputs.stream().map(input -> input.sorted(order)).toList();
+                for (var plans : choices(sorted)) {
+                    steps.add(
+                            new PlanDraft(
+                                    new Plan.MergeAppend(
+                                            plans, keys, layout.size(), costs.merged(plans)),
+                                    layout,
+                                    orders.of(keys)));
+                }
+            }
+        }
+        double[] distinct = new double[layout.size()];
+        Arrays.setAll(
+                distinct,
+                i -> inputs.stream().mapToDouble(input -> input.distinctValues()[i]).sum());
+        for (int i = 0; i < distinct.length; i++) {
+            level.distinctValues.put(layout.columns().get(i), distinct[i]);
+        }
+        var sorts = new SortPlanner(level, orders);
+        return new Operand(
+                node.isAll()
+                        ? Candidates.pruned(steps)
+                        : new DistinctPlanner(sorts, costs).any(steps, keys(node, layout)),
+                orders,
+                sorts,
+                distinct);
     }
 
-    private Plan union(Query.SetOperation.Node node) {
-        var inputs = new ArrayList<Plan>();
-        collect(node.left(), node, inputs);
-        collect(node.right(), node, inputs);
-        var append = new Plan.Append(inputs, node.types().size(), costs.appended(inputs));
-        if (node.isAll()) {
-            return append;
-        }
-        var keys = new ArrayList<Expr>();
-        var places = new ArrayList<Integer>();
+    /// Returns whether the order is meant for the operation's own types, and not for those to which
+    /// an operation above converts them.
+    private static boolean hasTypes(List<Expr.SortKey> order, Query.SetOperation.Node node) {
+        return order.stream()
+                .allMatch(key ->
+                        key.expression() instanceof Expr.Slot slot
+                                && slot.type() == node.types().get(slot.column()));
+    }
+
+    /// Chooses one plan for each operand in two ways: for all rows, and for the first row.
+    private static List<List<Plan>> choices(List<List<PlanDraft>> operands) {
+        return List.of(
+                operands.stream().map(steps -> Candidates.cheapest(steps).plan()).toList(),
+                operands.stream().map(steps -> Candidates.fastest(steps).plan()).toList());
+    }
+
+    private static RowLayout layout(Query.SetOperation.Node node) {
+        var columns = new ArrayList<Expr>();
         for (int i = 0; i < node.types().size(); i++) {
-            keys.add(new Expr.Slot(0, i, node.types().get(i), node.typmods().get(i)));
-            places.add(i);
+            columns.add(new Expr.Slot(0, i, node.types().get(i), node.typmods().get(i)));
         }
-        return new Plan.Aggregate(
-                append,
-                keys,
-                equalities(node),
-                List.of(places),
-                List.of(),
-                false,
-                costs.grouped(append.cost(), keys.size(), 0, false));
+        return new RowLayout(columns);
+    }
+
+    private static List<Expr.SortKey> keys(Query.SetOperation.Node node, RowLayout layout) {
+        var keys = new ArrayList<Expr.SortKey>();
+        for (var group : node.groups()) {
+            keys.add(
+                    new Expr.SortKey(
+                            layout.columns().get(keys.size()),
+                            group.operator(),
+                            group.equality(),
+                            false,
+                            false));
+        }
+        return keys;
     }
 
     /// Flattens nested UNIONs into one list of inputs. A UNION ALL absorbs only other UNION ALLs.
-    private void collect(Query.SetOperation part, Query.SetOperation.Node top, List<Plan> inputs) {
+    private void collect(
+            Query.SetOperation part,
+            Query.SetOperation.Node top,
+            List<List<Expr.SortKey>> wanted,
+            List<Operand> inputs) {
         if (part instanceof Query.SetOperation.Node node
                 && node.kind() == SetOperator.UNION
                 && (node.isAll() || !top.isAll())
                 && node.types().equals(top.types())) {
-            collect(node.left(), top, inputs);
-            collect(node.right(), top, inputs);
+            collect(node.left(), top, wanted, inputs);
+            collect(node.right(), top, wanted, inputs);
         } else {
-            inputs.add(plan(part, top));
+            inputs.add(converted(part, top, wanted));
         }
     }
 
-    private Plan difference(Query.SetOperation.Node node) {
-        var left = plan(node.left(), node);
+    private Operand difference(Query.SetOperation.Node node) {
+        var first = converted(node.left(), node, List.of());
+        var left = Candidates.cheapest(first.steps()).plan();
         var right = plan(node.right(), node);
-        return new Plan.SetOp(
-                node.kind(),
-                node.isAll(),
-                left,
-                right,
-                equalities(node),
-                costs.differing(left.cost(), right.cost()));
+        var plan =
+                new Plan.SetOp(
+                        node.kind(),
+                        node.isAll(),
+                        left,
+                        right,
+                        equalities(node),
+                        costs.differing(left.cost(), right.cost()));
+        var orders = new SortOrders();
+        return new Operand(
+                List.of(new PlanDraft(plan, layout(node), List.of())),
+                orders,
+                new SortPlanner(level, orders),
+                first.distinctValues());
     }
 
     static List<Integer> equalities(Query.SetOperation.Node node) {

@@ -2,7 +2,6 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.plan.tree.Plan;
-import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -29,22 +28,16 @@ final class TablePaths {
 
     private final JoinGraph graph;
     private final Selectivity selectivity;
-    private final List<Path.Order> wanted;
+    private final UsefulOrders useful;
 
-    TablePaths(JoinGraph graph, Selectivity selectivity, List<Path.Order> wanted) {
+    TablePaths(JoinGraph graph, Selectivity selectivity, UsefulOrders useful) {
         this.graph = graph;
         this.selectivity = selectivity;
-        this.wanted = wanted;
+        this.useful = useful;
     }
 
-    void find(BaseTable table) {
+    void find(BaseTable table, Relation relation) {
         var filters = BaseTable.expressions(table.filters);
-        var relation = table.relation;
-        if (relation == null) {
-            addSubPlanPath(table, filters);
-            addParameterizedSubPlanPaths(table);
-            return;
-        }
         var keys = indexes(table, relation);
         table.unfilteredRows = ColumnEstimates.rows(graph.level.planning.context, relation);
         table.rows = Math.max(1, table.unfilteredRows * selectivity.of(filters));
@@ -81,47 +74,6 @@ final class TablePaths {
         return keys;
     }
 
-    /// Adds paths that run a subquery again for each outer row, with the join conditions pushed
-    /// into it.
-    private void addParameterizedSubPlanPaths(BaseTable table) {
-        if (!ParameterizedSubquery.isPossible(table)) {
-            return;
-        }
-        var joinClauses = movableClauses(table);
-        for (long requiredOuter : combinations(joinClauses, table.bit)) {
-            var given = usableClauses(table, joinClauses, requiredOuter);
-            var path =
-                    ParameterizedSubquery.path(
-                            table, graph.filters(table.bit), given, requiredOuter);
-            if (path != null) {
-                table.paths.add(path);
-            }
-        }
-    }
-
-    /// Adds the plain path of a subquery, function, VALUES list or CTE.
-    private void addSubPlanPath(BaseTable table, List<Expr> filters) {
-        var step = java.util.Objects.requireNonNull(table.subPlan);
-        var input = step.plan().cost();
-        table.unfilteredRows = Math.max(1, input.rows());
-        table.rows = Math.max(1, table.unfilteredRows * selectivity.of(filters));
-        long requiredOuter = 0;
-        for (var value : table.lateralParameters) {
-            requiredOuter |= graph.level.bits(value.value());
-        }
-        var cost =
-                new Plan.Cost(
-                        input.startup(),
-                        input.total() + table.unfilteredRows * Costs.of(filters),
-                        table.rows,
-                        input.width());
-        var order = new ArrayList<Path.Order>();
-        for (var key : step.order()) {
-            order.add(SortOrders.of(graph, key));
-        }
-        table.paths.add(new Path.Scan(table, null, List.of(), requiredOuter, cost, order));
-    }
-
     private Path seqScan(BaseTable table) {
         double bytes = Costs.width(table.columns) + 32.0;
         var context = graph.level.planning.context;
@@ -152,25 +104,27 @@ final class TablePaths {
     }
 
     private void addIndexPaths(BaseTable table, IndexExpressions keys, IndexUse use) {
-        var order = keys.order(graph, use.fixedColumns());
-        // ORDER BY may still name a column that IS NULL or a boolean test has fixed.
-        for (int fixed = use.fixedColumns() - 1; fixed >= 0 && !isUseful(order); fixed--) {
-            order = keys.order(graph, fixed);
+        var forward = usefulOrder(table, keys, use);
+        if (use.isBounded() || keys.index().predicate() != null || !forward.isEmpty()) {
+            table.paths.add(indexPath(table, use, List.of(), 0, forward));
         }
-        boolean isUseful = SortOrders.isUseful(order, wanted);
-        if (use.isBounded() || keys.index().predicate() != null || isUseful) {
-            table.paths.add(indexPath(table, use, List.of(), 0, isUseful ? order : List.of()));
-        }
-        var backward = SortOrders.reversed(order);
-        if (SortOrders.isUseful(backward, wanted)) {
+        var backward = usefulOrder(table, keys, use.backward());
+        if (!backward.isEmpty()) {
             table.paths.add(indexPath(table, use.backward(), List.of(), 0, backward));
         }
     }
 
-    private boolean isUseful(List<Path.Order> order) {
-        return wanted.isEmpty()
-                || SortOrders.isUseful(order, wanted)
-                || SortOrders.isUseful(SortOrders.reversed(order), wanted);
+    private List<Path.Order> usefulOrder(BaseTable table, IndexExpressions keys, IndexUse use) {
+        List<Path.Order> best = List.of();
+        // ORDER BY may still name a column that IS NULL or a boolean test has fixed.
+        for (int fixed = use.fixedColumns(); fixed >= 0; fixed--) {
+            var order = keys.order(graph, fixed);
+            var found =
+                    useful.ofIndex(
+                            use.isBackward() ? SortOrders.reversed(order) : order, table.bit);
+            best = found.size() > best.size() ? found : best;
+        }
+        return best;
     }
 
     /// @param joinClauses join conditions that the scan enforces through its parameters
@@ -214,7 +168,7 @@ final class TablePaths {
     }
 
     /// Returns the join conditions that a parameterized scan of this table could evaluate.
-    private List<Clause> movableClauses(BaseTable table) {
+    List<Clause> movableClauses(BaseTable table) {
         var found = new ArrayList<Clause>();
         for (var clause : graph.joinClauses()) {
             if (clause.canMoveTo(table.bit)) {
@@ -242,7 +196,7 @@ final class TablePaths {
     }
 
     /// Returns the sets of other tables that are worth trying as parameterizations.
-    private static Set<Long> combinations(List<Clause> joinClauses, long own) {
+    static Set<Long> combinations(List<Clause> joinClauses, long own) {
         var sets = new LinkedHashSet<Long>();
         for (var clause : joinClauses) {
             sets.add(clause.referenced & ~own);
@@ -278,7 +232,7 @@ final class TablePaths {
 
     /// Returns the join conditions that this parameterization can use, at most one for each
     /// equivalence class.
-    private static List<Clause> usableClauses(
+    static List<Clause> usableClauses(
             BaseTable table, List<Clause> joinClauses, long requiredOuter) {
         var given = new ArrayList<Clause>();
         var sources = new HashSet<Object>();

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.kind.FrameBound;
 import dev.mainstay.sql.kind.FrameMode;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Plans window functions: one step for each window, with a sort below it where needed.
 /// PostgreSQL's counterpart is `create_window_paths`.
@@ -30,16 +32,25 @@ final class WindowPlanner {
         this.planner = planner;
     }
 
-    PlanDraft plan(PlanDraft input, List<Expr> targets) {
+    /// @param results the targets without the junk columns
+    List<PlanDraft> plan(List<PlanDraft> inputs, List<Expr> targets, List<Expr> results) {
         var calls = new TreeMap<Integer, List<Expr.WindowCall>>();
         targets.forEach(target -> collect(target, calls));
         var order = new ArrayList<>(calls.keySet());
         order.sort((a, b) -> compare(query.windows.get(a), query.windows.get(b)));
-        var step = input;
-        for (int window : order) {
-            step = window(step, query.windows.get(window), calls.getOrDefault(window, List.of()));
+        var sorts = new SortPlanner(level, level.orders);
+        var steps = inputs;
+        for (int number : order) {
+            var window = frame(query.windows.get(number));
+            var own = calls.getOrDefault(number, List.of());
+            // A later window must see all rows.
+            var stop = number == order.getLast() ? RunCondition.find(level, own, results) : null;
+            steps =
+                    Candidates.map(
+                            sorts.sorted(steps, planner.keys(order(window)), null),
+                            step -> window(step, window, own, stop));
         }
-        return step;
+        return steps;
     }
 
     private static void collect(Expr expression, Map<Integer, List<Expr.WindowCall>> calls) {
@@ -67,35 +78,57 @@ final class WindowPlanner {
         return Integer.compare(right.size(), left.size());
     }
 
-    private static List<Query.GroupClause> order(Query.Window window) {
+    static List<Query.GroupClause> order(Query.Window window) {
         var order = new ArrayList<>(window.partitionBy());
         order.addAll(window.orderBy());
         return order;
     }
 
-    private PlanDraft window(PlanDraft input, Query.Window window, List<Expr.WindowCall> calls) {
+    private PlanDraft window(
+            PlanDraft input,
+            Query.Window window,
+            List<Expr.WindowCall> calls,
+            @Nullable RunCondition stop) {
         var costs = level.planning.costs;
-        var step = SortPlanner.sort(input, planner.keys(order(window)), null, costs);
         var partition = planner.keys(window.partitionBy());
         var order = frameOrder(window);
         var needed = new ArrayList<Expr>();
         partition.forEach(key -> needed.add(key.expression()));
         order.forEach(key -> needed.add(key.expression()));
-        step = step.withColumns(needed, costs);
+        var step = input.withColumns(needed, costs);
         var resolver = step.resolver();
         var resolved = new ArrayList<Expr.WindowCall>(calls.size());
         for (var call : calls) {
             resolved.add((Expr.WindowCall) ExprTree.map(call, resolver));
         }
+        var layout = step.layout().with(calls);
+        var read = step.plan().cost();
+        double partitions =
+                readsAhead(window, calls)
+                        ? new SortPlanner(level, level.orders).groups(partition, read)
+                        : 0;
+        var cost = costs.windowed(read, calls.size(), partitions);
         var plan =
                 new Plan.WindowAgg(
                         step.plan(),
                         ExprTree.keys(partition, resolver),
                         ExprTree.keys(order, resolver),
-                        frame(window),
+                        window,
                         resolved,
-                        costs.windowed(step.plan().cost(), calls.size()));
-        return new PlanDraft(plan, step.layout().with(calls), step.order());
+                        stop == null
+                                ? null
+                                : new SlotResolver(layout, null, null).apply(stop.condition()),
+                        stop == null || !partition.isEmpty()
+                                ? cost
+                                : costs.limited(cost, null, stop.rows()));
+        return new PlanDraft(plan, layout, step.order());
+    }
+
+    /// Returns whether an aggregate's frame reaches to the end of the partition.
+    private static boolean readsAhead(Query.Window window, List<Expr.WindowCall> calls) {
+        return calls.stream().anyMatch(Expr.WindowCall::isAggregate)
+                && (window.end() == FrameBound.UNBOUNDED_FOLLOWING
+                        || (window.orderBy().isEmpty() && window.mode() != FrameMode.ROWS));
     }
 
     /// Returns the window's sort keys. A RANGE frame with an offset keeps a key even if it is

@@ -10,8 +10,9 @@
 /// 3. [OuterJoinReduction] and [JoinRemoval] simplify the tree. [JoinGraph] takes it apart into
 ///    tables, conditions, equivalence classes and outer joins.
 /// 4. [TablePaths] creates the paths for each table, [JoinSearch] chooses the order and kind of
-///    joins, and [PathBuilder] turns the cheapest path into a plan.
-/// 5. [QueryPlanner] adds groups, windows, DISTINCT, ORDER BY and LIMIT.
+///    joins, and [PathBuilder] turns the best paths into plans.
+/// 5. [QueryPlanner] adds groups, windows, DISTINCT, ORDER BY and LIMIT to each of these
+///    [Candidates], and the cheapest one wins.
 ///
 /// A [RowLayout] records what each column of a step's rows holds, so that a [SlotResolver] can
 /// replace the query's columns by slots. Sets of tables are bits in a `long` ([TableSets]).
@@ -22,13 +23,14 @@
 /// - Expressions: [Simplifier], [OrFactoring], [ImplicitConversion], [VolatilityCheck],
 ///   [Strictness], [PredicateImplication], [OperatorFamilies], [QueryWalk], [TableReferences].
 /// - Subqueries: [SubPlanPlanner], [CtePlanner], [SetOperationPlanner], [Pushdown],
-///   [PushedCondition], [LateralChecks], [Expansion].
+///   [PushedCondition], [LateralChecks], [Expansion], [SubqueryPaths].
 /// - Scans: [FromPlanner], [ScanPlanner], [BaseTable], [IndexExpressions], [IndexMatcher],
-///   [IndexUse], [IndexBoundValues], [LikePrefix], [OrPaths], [ParameterizedSubquery],
-///   [SystemScanKeys].
+///   [IndexUse], [IndexBoundValues], [LikePrefix], [OrPaths], [SystemScanKeys].
 /// - Joins: [Clause], [EquivalenceClass], [EquivalenceClasses], [OuterJoin], [JoinRules],
-///   [JoinRelation], [JoinPaths], [Path], [PathPruning], [SortOrders], [Uniqueness].
-/// - Above the joins: [GroupingPlanner], [MinMaxByIndex], [WindowPlanner], [SortPlanner].
+///   [JoinRelation], [JoinPaths], [Path], [PathPruning], [MergeJoinPaths], [Uniqueness].
+/// - Sort orders: [SortOrders], [UsefulOrders], [SortPlanner].
+/// - Above the joins: [GroupingPlanner], [MinMaxByIndex], [WindowPlanner], [RunCondition],
+///   [DistinctPlanner].
 /// - Writes and locks: [ModifyPlanner], [ArbiterIndexes], [RowRuleReader], [RowLockPlanner],
 ///   [RecheckPlanner].
 /// - Estimates: [Costs], [Selectivity], [ColumnEstimates], [SystemTableEstimates], [Statistics],

@@ -62,6 +62,10 @@ public final class Query {
     public @Nullable Expr offset;
     public @Nullable Expr limit;
     public boolean isWithTies;
+
+    /// The fraction of the result that the client is expected to fetch; less than 1 for a cursor.
+    public double fractionWanted = 1;
+
     public final List<RowMark> rowMarks = new ArrayList<>();
 
     /// A tree of UNION, INTERSECT and EXCEPT over subqueries in the range table. If it is set,

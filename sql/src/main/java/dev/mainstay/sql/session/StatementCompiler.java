@@ -70,6 +70,11 @@ final class StatementCompiler {
         };
     }
 
+    private static boolean isCursor(Statement statement) {
+        return statement instanceof DeclareCursorStmt
+                || (statement instanceof ExplainStmt explain && isCursor(explain.query()));
+    }
+
     /// Plans a statement. Returns null to ask for a retry if planning failed against a catalog that
     /// became outdated while it waited for locks.
     private @Nullable CompiledStatement tryToPlan(
@@ -104,7 +109,8 @@ final class StatementCompiler {
                         ? source
                         : new StatementSource(
                                 source.text(),
-                                new RawStmt(planned, source.raw().from(), source.raw().to()));
+                                new RawStmt(planned, source.raw().from(), source.raw().to()),
+                                isCursor(source.statement()));
         Prepared prepared = null;
         try {
             prepared = context.engine().prepare(inner, types, variables, context.work());

@@ -5,7 +5,12 @@ import dev.mainstay.sql.ast.Statement;
 
 /// One parsed statement and the whole query text that contains it. Positions count from the start
 /// of that text.
-public record StatementSource(String text, RawStmt raw) {
+///
+/// @param isCursor whether the statement is the query of a DECLARE CURSOR
+public record StatementSource(String text, RawStmt raw, boolean isCursor) {
+    public StatementSource(String text, RawStmt raw) {
+        this(text, raw, false);
+    }
 
     public Statement statement() {
         return raw.stmt();

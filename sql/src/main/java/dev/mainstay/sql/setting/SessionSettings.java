@@ -360,7 +360,9 @@ public final class SessionSettings {
         var text = new StringBuilder();
         for (var own : List.of(state.session(), state.local())) {
             for (var setting : new TreeMap<>(own).entrySet()) {
-                if (setting.getKey().startsWith("enable_") || setting.getKey().endsWith("_cost")) {
+                if (setting.getKey().startsWith("enable_")
+                        || setting.getKey().endsWith("_cost")
+                        || setting.getKey().equals("cursor_tuple_fraction")) {
                     text.append(setting).append(' ');
                 }
             }

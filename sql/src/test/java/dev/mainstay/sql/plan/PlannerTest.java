@@ -115,7 +115,7 @@ class PlannerTest {
                   Join Filter: (orders.customer_id = c.id)
                   ->  Index Scan using customer_pkey on customer c
                         Index Cond: (id = 5)
-                  ->  HashAggregate
+                  ->  GroupAggregate
                         Group Key: orders.customer_id
                         ->  Index Scan using orders_customer_id_idx on orders
                               Index Cond: (customer_id = 5)
@@ -221,8 +221,9 @@ class PlannerTest {
                 Subquery Scan
                   Filter: ((rank() OVER (?)) = 1)
                   ->  WindowAgg
+                        Run Condition: (rank() OVER (?) <= 1)
                         ->  Sort
-                              Sort Key: b, a
+                              Sort Key: a
                               ->  Seq Scan on t
                                     Filter: (b = 'x'::text)
                 """);

@@ -51,6 +51,13 @@ public final class Executor {
             case Plan.OneTimeFilter gate -> new OneTimeFilterRows(gate, execution);
             case Plan.Filter filter -> new FilterRows(filter, execution);
             case Plan.NestedLoop _, Plan.HashJoin _ -> join(plan, execution);
+            case Plan.MergeJoin join -> new MergeJoinRows(join, execution);
+            case Plan.MergeAppend merge ->
+                    new MergeAppendRows(
+                            open(merge.inputs(), execution),
+                            SortRows.order(merge.keys(), execution));
+            case Plan.Sort sort when sort.presorted() > 0 ->
+                    new IncrementalSortRows(sort, execution);
             case Plan.Sort sort -> new SortRows(sort, execution);
             case Plan.Limit limit -> new LimitRows(limit, execution);
             case Plan.Unique unique -> new UniqueRows(unique, execution);

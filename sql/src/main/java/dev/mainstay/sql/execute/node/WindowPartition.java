@@ -36,7 +36,9 @@ final class WindowPartition {
             hasBegun = true;
             next = read();
         }
-        size();
+        while (!isWhole) {
+            var _ = readInPartition();
+        }
         rows.clear();
         if (next == null) {
             return false;
@@ -54,13 +56,21 @@ final class WindowPartition {
         return row == null ? null : row.clone();
     }
 
+    /// Reads the partition's next row from the input. Returns null at the partition's end.
+    private @Nullable Object @Nullable [] readInPartition() {
+        var row = read();
+        if (row != null && partitions.compare(first, row) == 0) {
+            return row;
+        }
+        next = row;
+        isWhole = true;
+        return null;
+    }
+
     boolean has(long number) {
         while (number >= rows.size() && !isWhole) {
-            var row = read();
-            if (row == null || partitions.compare(first, row) != 0) {
-                next = row;
-                isWhole = true;
-            } else {
+            var row = readInPartition();
+            if (row != null) {
                 rows.add(row);
             }
         }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.expression.Evaluators;
@@ -23,10 +24,13 @@ final class WindowRows implements Rows {
     /// Whether a function uses the frame. Finding its end can require reading the whole partition.
     private boolean isFrameUsed;
 
+    private final Evaluator runCondition;
+    private final boolean isPartitioned;
+    private boolean isOver;
     private final int inputWidth;
     private final @Nullable Object[] output;
 
-    /// The number of the next row in its partition, or -1 before the first one.
+    /// The number of the next row in its partition, or -1 if a new partition begins.
     private long row = -1;
 
     WindowRows(Plan.WindowAgg plan, Execution execution) {
@@ -42,6 +46,8 @@ final class WindowRows implements Rows {
         for (int i = 0; i < functions.length; i++) {
             functions[i] = function(plan.calls().get(i), execution);
         }
+        runCondition = Evaluators.condition(plan.runCondition(), execution);
+        isPartitioned = !plan.partitionBy().isEmpty();
         inputWidth = plan.input().width();
         output = new @Nullable Object[plan.width()];
     }
@@ -67,6 +73,18 @@ final class WindowRows implements Rows {
 
     @Override
     public @Nullable Object @Nullable [] next() {
+        while (!isOver) {
+            var found = compute();
+            if (found == null || runCondition.isTrue(found, Evaluator.NO_ROW)) {
+                return found;
+            }
+            isOver = !isPartitioned;
+            row = -1;
+        }
+        return null;
+    }
+
+    private @Nullable Object @Nullable [] compute() {
         if (row < 0 || !partition.has(row)) {
             if (!partition.begin()) {
                 return null;
@@ -99,6 +117,7 @@ final class WindowRows implements Rows {
     @Override
     public void rewind() {
         row = -1;
+        isOver = false;
         partition.rewind();
         frame.forgetOffsets();
     }

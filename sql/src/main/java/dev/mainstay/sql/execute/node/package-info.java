@@ -5,9 +5,12 @@
 /// - Sources: [ResultRows], [ValuesRows], [FunctionRows], [SystemRows].
 /// - Row by row: [ProjectRows], [ProjectSetRows], [FilterRows], [OneTimeFilterRows], [LimitRows],
 ///   [UniqueRows].
-/// - Joins: [NestedLoopRows], [OuterLoopRows], [HashJoinRows], [HashJoinBatches], [RowSource].
-/// - Sorting and caching: [SortRows], [MaterializeRows], [CteRows], [SharedRows].
-/// - Set operations: [AppendRows], [SetOpRows], [RecursiveRows], [WorkTable], [WorkTableRows].
+/// - Joins: [NestedLoopRows], [OuterLoopRows], [HashJoinRows], [HashJoinBatches], [MergeJoinRows],
+///   [RowSource].
+/// - Sorting and caching: [SortRows], [IncrementalSortRows], [MaterializeRows], [CteRows],
+///   [SharedRows].
+/// - Set operations: [AppendRows], [MergeAppendRows], [SetOpRows], [RecursiveRows], [WorkTable],
+///   [WorkTableRows].
 /// - Grouping: [AggregateRows], [HashAggregateRows], [HashGroups], [GroupShape], [AggregateStep],
 ///   [AggregateLookup], [SortedState], [HypotheticalState].
 /// - Windows: [WindowRows], [WindowPartition], [WindowFrame], [PeerGroup], [RangeOffset],

@@ -98,6 +98,8 @@ final class ExplainColumns {
             case Plan.ProjectSet p -> over(p.input()).of(p.expressions().get(column));
             case Plan.NestedLoop p -> joined(p.left(), p.right(), column);
             case Plan.HashJoin p -> joined(p.left(), p.right(), column);
+            case Plan.MergeJoin p -> joined(p.left(), p.right(), column);
+            case Plan.MergeAppend p -> column(p.inputs().getFirst(), column);
             case Plan.Aggregate p -> aggregated(p, column);
             case Plan.WindowAgg p -> {
                 int own = column - p.input().width();

@@ -89,7 +89,12 @@ final class ExplainNodeBuilder {
         var condition = names.inside(plan.input()).of(plan.condition());
         boolean canHold =
                 switch (plan.input()) {
-                    case Plan.Sort _, Plan.Limit _, Plan.Unique _, Plan.Append _ -> false;
+                    case Plan.Sort _,
+                            Plan.Limit _,
+                            Plan.Unique _,
+                            Plan.Append _,
+                            Plan.MergeAppend _ ->
+                            false;
                     case Plan.SetOp _, Plan.WindowAgg _, Plan.ProjectSet _, Plan.Project _ -> false;
                     default -> true;
                 };
@@ -246,6 +251,43 @@ final class ExplainNodeBuilder {
         };
     }
 
+    private ExplainNode mergeJoin(Plan.MergeJoin plan) {
+        var node = new ExplainNode(joined("Merge", plan.kind()), plan);
+        node.kind("Node Type", "Merge Join").kind("Join Type", ExplainColumns.join(plan.kind()));
+        var parts = new ArrayList<String>();
+        for (int i = 0; i < plan.leftKeys().size(); i++) {
+            var left = names.over(plan.left()).of(plan.leftKeys().get(i).expression());
+            var right = names.over(plan.right()).of(plan.rightKeys().get(i));
+            parts.add("(%s = %s)".formatted(left, right));
+        }
+        node.detail("Merge Cond", IndexConditions.all(parts));
+        if (plan.condition() != null) {
+            node.detail("Join Filter", names.over(plan.left(), plan.right()).of(plan.condition()));
+        }
+        node.children.add(build(plan.left()));
+        node.children.add(inner(build(plan.right())));
+        return node;
+    }
+
+    private ExplainNode sort(Plan.Sort plan) {
+        var keys = sortKeys(plan.input(), plan.keys());
+        if (plan.presorted() == 0) {
+            return node("Sort", plan, plan.input()).detail("Sort Key", keys);
+        }
+        var presorted =
+                plan.keys().stream()
+                        .limit(plan.presorted())
+                        .map(key -> names.over(plan.input()).of(key.expression()))
+                        .toList();
+        return node("Incremental Sort", plan, plan.input())
+                .detail("Sort Key", keys)
+                .detail("Presorted Key", presorted);
+    }
+
+    private List<String> sortKeys(Plan input, List<Expr.SortKey> keys) {
+        return keys.stream().map(names.over(input)::key).toList();
+    }
+
     private static ExplainNode inner(ExplainNode node) {
         node.relationship = "Inner";
         return node;
@@ -253,7 +295,7 @@ final class ExplainNodeBuilder {
 
     private static String joined(String how, Query.JoinKind kind) {
         if (kind == Query.JoinKind.INNER) {
-            return how.equals("Hash") ? "Hash Join" : how;
+            return how.equals("Nested Loop") ? how : how + " Join";
         }
         return how + " " + ExplainColumns.join(kind) + " Join";
     }
@@ -348,6 +390,7 @@ final class ExplainNodeBuilder {
                     Plan.WorkTableScan _ ->
                     scan(plan);
             case Plan.NestedLoop _, Plan.HashJoin _ -> join(plan);
+            case Plan.MergeJoin p -> mergeJoin(p);
             case Plan.Aggregate p -> aggregate(p);
             case Plan.Modify p -> modify(p);
             case Plan.Result p -> {
@@ -360,17 +403,21 @@ final class ExplainNodeBuilder {
             case Plan.OneTimeFilter p ->
                     node("Result", p, p.input())
                             .detail("One-Time Filter", names.over().of(p.condition()));
-            case Plan.Sort p -> {
-                var keys = new ArrayList<String>();
-                p.keys().forEach(key -> keys.add(names.over(p.input()).key(key)));
-                yield node("Sort", p, p.input()).detail("Sort Key", keys);
-            }
+            case Plan.Sort p -> sort(p);
+            case Plan.MergeAppend p ->
+                    node("Merge Append", p, p.inputs().toArray(Plan[]::new))
+                            .detail("Sort Key", sortKeys(p, p.keys()));
             case Plan.ProjectSet p -> node("ProjectSet", p, p.input());
             case Plan.Limit p -> node("Limit", p, p.input());
             case Plan.Unique p -> node("Unique", p, p.input());
             case Plan.Materialize p -> node("Materialize", p, p.input());
             case Plan.LockRows p -> node("LockRows", p, p.input());
-            case Plan.WindowAgg p -> node("WindowAgg", p, p.input());
+            case Plan.WindowAgg p -> {
+                var node = node("WindowAgg", p, p.input());
+                yield p.runCondition() == null
+                        ? node
+                        : node.detail("Run Condition", names.inside(p).of(p.runCondition()));
+            }
             case Plan.Append p -> node("Append", p, p.inputs().toArray(Plan[]::new));
             case Plan.SetOp p -> {
                 var command =

@@ -191,10 +191,28 @@ public sealed interface Plan {
         }
     }
 
+    /// Joins two inputs that are sorted by their keys, in the directions that `leftKeys` give. The
+    /// join is never RIGHT. `condition` reads both rows.
+    record MergeJoin(
+            Query.JoinKind kind,
+            Plan left,
+            Plan right,
+            List<Expr.SortKey> leftKeys,
+            List<Expr> rightKeys,
+            @Nullable Expr condition,
+            Cost cost)
+            implements Plan {
+        @Override
+        public int width() {
+            return joined(kind, left, right);
+        }
+    }
+
     /// Sorts by keys whose expressions are all [Expr.Slot]s.
     ///
+    /// @param presorted by how many leading keys the input is sorted already
     /// @param top how many leading rows are needed, or null for all
-    record Sort(Plan input, List<Expr.SortKey> keys, @Nullable Expr top, Cost cost)
+    record Sort(Plan input, List<Expr.SortKey> keys, int presorted, @Nullable Expr top, Cost cost)
             implements Plan {
         @Override
         public int width() {
@@ -249,12 +267,15 @@ public sealed interface Plan {
 
     /// Produces the input's columns, then one for each window call. The input is sorted by
     /// `partitionBy`, then `orderBy`.
+    ///
+    /// @param runCondition reads the output row; a partition ends at the first row that fails it
     record WindowAgg(
             Plan input,
             List<Expr.SortKey> partitionBy,
             List<Expr.SortKey> orderBy,
             Query.Window frame,
             List<Expr.WindowCall> calls,
+            @Nullable Expr runCondition,
             Cost cost)
             implements Plan {
         @Override
@@ -264,6 +285,10 @@ public sealed interface Plan {
     }
 
     record Append(List<Plan> inputs, int width, Cost cost) implements Plan {}
+
+    /// Merges inputs that are each sorted by `keys`, whose expressions are all [Expr.Slot]s.
+    record MergeAppend(List<Plan> inputs, List<Expr.SortKey> keys, int width, Cost cost)
+            implements Plan {}
 
     /// INTERSECT or EXCEPT. Rows are compared by `equalities`.
     record SetOp(

@@ -28,6 +28,8 @@ public final class PlanTree {
             case Plan.Filter p -> List.of(p.input());
             case Plan.NestedLoop p -> List.of(p.left(), p.right());
             case Plan.HashJoin p -> List.of(p.left(), p.right());
+            case Plan.MergeJoin p -> List.of(p.left(), p.right());
+            case Plan.MergeAppend p -> p.inputs();
             case Plan.Sort p -> List.of(p.input());
             case Plan.Limit p -> List.of(p.input());
             case Plan.Unique p -> List.of(p.input());
@@ -87,6 +89,12 @@ public final class PlanTree {
                 p.rightKeys().forEach(to);
                 visit(p.condition(), to);
             }
+            case Plan.MergeJoin p -> {
+                keys(p.leftKeys(), to);
+                p.rightKeys().forEach(to);
+                visit(p.condition(), to);
+            }
+            case Plan.MergeAppend p -> keys(p.keys(), to);
             case Plan.Aggregate p -> {
                 p.keys().forEach(to);
                 p.aggregates().forEach(to);
@@ -96,6 +104,7 @@ public final class PlanTree {
                 keys(p.orderBy(), to);
                 visit(p.frame().startOffset(), to);
                 visit(p.frame().endOffset(), to);
+                visit(p.runCondition(), to);
                 p.calls().forEach(to);
             }
             case Plan.Modify p -> modify(p, to);
