@@ -1,6 +1,7 @@
 package dev.mainstay.statemachine.storage;
 
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A batch in RocksDB's own serialized form, so that it crosses to native code in one call instead
@@ -35,6 +36,11 @@ final class RocksBatch implements ByteBatch {
     private int length = HEADER_BYTES;
     private int count;
     private boolean isClosed;
+
+    /// Where in `buffer` the keys of [#forEachCurrentKey] begin and end.
+    private int[] currentKeys = new int[64];
+
+    private int currentKeyCount;
     private @Nullable Sorted sorted;
 
     /// The rows of [#putSorted], which are not part of the serialized form.
@@ -48,6 +54,13 @@ final class RocksBatch implements ByteBatch {
     public void put(ColumnFamily family, byte[] key, byte[] value) {
         begin(PUT, FAMILY_PUT, family, key.length + value.length);
         append(key);
+        if (family == ColumnFamily.CURRENT) {
+            if (currentKeyCount == currentKeys.length) {
+                currentKeys = Arrays.copyOf(currentKeys, 2 * currentKeyCount);
+            }
+            currentKeys[currentKeyCount++] = length - key.length;
+            currentKeys[currentKeyCount++] = length;
+        }
         append(value);
     }
 
@@ -95,7 +108,9 @@ final class RocksBatch implements ByteBatch {
         length = HEADER_BYTES;
         count = 0;
         sorted = null;
+        currentKeyCount = 0;
         if (buffer.length > KEPT_BYTES_MAX) {
+            currentKeys = new int[64];
             buffer = new byte[4096];
         }
     }
@@ -108,6 +123,13 @@ final class RocksBatch implements ByteBatch {
     void checkOpen() {
         if (isClosed) {
             throw new IllegalStateException("the batch is closed");
+        }
+    }
+
+    /// Passes each key that the batch puts into [ColumnFamily#CURRENT], apart from [#sorted].
+    void forEachCurrentKey(Consumer<byte[]> consumer) {
+        for (int i = 0; i < currentKeyCount; i += 2) {
+            consumer.accept(Arrays.copyOfRange(buffer, currentKeys[i], currentKeys[i + 1]));
         }
     }
 

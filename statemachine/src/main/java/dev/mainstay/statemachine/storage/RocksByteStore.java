@@ -102,6 +102,10 @@ public final class RocksByteStore implements ByteStore {
         return this;
     }
 
+    RocksDatabase database() {
+        return database;
+    }
+
     @Override
     public byte @Nullable [] get(ColumnFamily family, byte[] key) {
         return newest.get(family, key);
@@ -281,11 +285,26 @@ public final class RocksByteStore implements ByteStore {
     }
 
     private void write(RocksBatch batch) throws RocksDBException, IOException {
-        var sorted = batch.sorted();
-        if (sorted == null) {
-            writeRecords(batch);
-            return;
+        var gaps = database.emptyRanges;
+        gaps.writeLock.lock();
+        try {
+            if (!gaps.isEmpty()) {
+                batch.forEachCurrentKey(key -> gaps.cut(key, key));
+            }
+            var sorted = batch.sorted();
+            if (sorted == null) {
+                writeRecords(batch);
+            } else {
+                gaps.cut(sorted.rows().firstKey(), sorted.rows().lastKey());
+                writeWithSorted(batch, sorted);
+            }
+        } finally {
+            gaps.writeLock.unlock();
         }
+    }
+
+    private void writeWithSorted(RocksBatch batch, RocksBatch.Sorted sorted)
+            throws RocksDBException, IOException {
         // The writer does not wait for a checkpoint, but takes the slower way meanwhile.
         boolean isLocked = sorted.rows().bytes() >= ingestedBytesMin && checkpointLock.tryLock();
         try {

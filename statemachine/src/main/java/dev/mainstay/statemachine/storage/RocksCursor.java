@@ -6,6 +6,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.Status;
 
 /// A cursor over RocksDB, for one thread. It counts as a user of its reader's lifetime until it is
 /// closed.
@@ -24,6 +25,11 @@ final class RocksCursor implements ByteCursor {
     private final RocksIterator iterator;
     private State state;
 
+    /// Whether closing leaves the reader's lifetime.
+    private boolean isUser = true;
+
+    private boolean hasGivenUp;
+
     /// The caller has entered the reader's lifetime.
     ///
     /// @param bypassesCache whether blocks read from disk should stay out of the cache
@@ -34,13 +40,44 @@ final class RocksCursor implements ByteCursor {
             byte @Nullable [] to,
             boolean descending,
             boolean bypassesCache) {
+        this(reader, family, new Range(from, to), descending, bypassesCache, 0);
+    }
+
+    /// Opens a cursor over [ColumnFamily#CURRENT] for a caller that stays in the reader's lifetime.
+    ///
+    /// @param skipsMax how many tombstones and hidden versions one step may pass before the cursor
+    ///   gives up; 0 for no limit
+    static RocksCursor borrowing(
+            RocksReader reader, byte[] from, byte[] to, boolean descending, int skipsMax) {
+        var cursor =
+                new RocksCursor(
+                        reader,
+                        ColumnFamily.CURRENT,
+                        new Range(from, to),
+                        descending,
+                        false,
+                        skipsMax);
+        cursor.isUser = false;
+        return cursor;
+    }
+
+    private RocksCursor(
+            RocksReader reader,
+            ColumnFamily family,
+            Range range,
+            boolean descending,
+            boolean bypassesCache,
+            int skipsMax) {
         this.reader = reader;
         this.family = family;
-        this.range = new Range(from, to);
+        this.range = range;
         this.descending = descending;
         var end = descending ? range.from : range.to;
         bound = end == null || end.length == 0 ? null : new Slice(end);
         ownOptions = bound == null && !bypassesCache ? null : ownOptions(bypassesCache);
+        if (ownOptions != null && skipsMax > 0) {
+            ownOptions.setMaxSkippableInternalKeys(skipsMax);
+        }
         var options = ownOptions == null ? reader.options() : ownOptions;
         var database = reader.database();
         iterator = database.rocks.newIterator(database.handle(family), options);
@@ -66,9 +103,20 @@ final class RocksCursor implements ByteCursor {
         try {
             iterator.status();
         } catch (RocksDBException e) {
-            throw RocksDatabase.failure("cannot read " + family, e);
+            hasGivenUp =
+                    !isUser
+                            && e.getStatus() != null
+                            && e.getStatus().getCode() == Status.Code.Incomplete;
+            if (!hasGivenUp) {
+                throw RocksDatabase.failure("cannot read " + family, e);
+            }
         }
         return false;
+    }
+
+    /// Returns whether [#next] returned false because of too many tombstones.
+    boolean hasGivenUp() {
+        return hasGivenUp;
     }
 
     @Override
@@ -96,7 +144,9 @@ final class RocksCursor implements ByteCursor {
         if (bound != null) {
             bound.close();
         }
-        reader.lifetime().leave();
+        if (isUser) {
+            reader.lifetime().leave();
+        }
     }
 
     private void start() {

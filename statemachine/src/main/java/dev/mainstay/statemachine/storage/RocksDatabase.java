@@ -34,6 +34,7 @@ final class RocksDatabase {
     final ReadOptions newest = new ReadOptions();
 
     final DiskWaits waits = new DiskWaits(DiskWaits::fetchedBytes);
+    final EmptyRanges emptyRanges = new EmptyRanges();
     final ParallelReads parallelReads = new ParallelReads();
     final CompactionErrors compactionErrors = new CompactionErrors();
 

@@ -24,6 +24,7 @@ import org.rocksdb.RateLimiterMode;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileManager;
+import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteBufferManager;
 
 /// The options of one RocksDB, and the native objects that they refer to. Close them after the
@@ -63,7 +64,11 @@ final class RocksOptions implements AutoCloseable {
         ingested.setTableFormatConfig(tables).setCompressionType(CompressionType.LZ4_COMPRESSION);
         families = new ArrayList<>();
         for (var family : ColumnFamily.values()) {
-            var options = own(new ColumnFamilyOptions());
+            var options =
+                    own(
+                            family == ColumnFamily.CURRENT
+                                    ? compactingTombstones()
+                                    : new ColumnFamilyOptions());
             setFamily(options, settings, tables);
             options.setLevel0FileNumCompactionTrigger(filesBeforeCompaction(family))
                     .setLevel0SlowdownWritesTrigger(filesBeforeDelay(family))
@@ -86,6 +91,17 @@ final class RocksOptions implements AutoCloseable {
             }
             families.add(new ColumnFamilyDescriptor(nameOf(family), options));
         }
+    }
+
+    /// Returns options under which a file with a dense stretch of tombstones is compacted at once.
+    /// Only [Options] can take such a collector.
+    private ColumnFamilyOptions compactingTombstones() {
+        var collector =
+                TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                        32_768, 16_384, 0);
+        var options = own(new Options());
+        options.setTablePropertiesCollectorFactory(List.of(own(collector)));
+        return new ColumnFamilyOptions(options);
     }
 
     /// Lowers the flush threshold by a random amount. Members write the same data at the same time,

@@ -122,7 +122,9 @@ record RocksReader(
     public ByteCursor scan(
             ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
         lifetime.enter();
-        return new RocksCursor(this, family, from, to, descending, false);
+        return snapshot != null && family == ColumnFamily.CURRENT && to != null
+                ? new SkippingCursor(this, snapshot.getSequenceNumber(), from, to, descending)
+                : new RocksCursor(this, family, from, to, descending, false);
     }
 
     @Override

@@ -7,6 +7,7 @@
 /// - Bulk loads: [FileIngestion], [IngestJournal].
 /// - RocksDB: [RocksByteStore] and the other `Rocks…` classes, [NativeLifetime], [PerFamily],
 ///   [CompactionErrors], [CompactionDebt].
+/// - Scans over tombstones: [EmptyRanges], [SkippingCursor].
 /// - Read-ahead: [DiskWaits], [ParallelReads].
 /// - In memory, for tests: [MemoryByteStore], [MemoryState], [MemoryImage], [SortedBytes].
 @NullMarked
