@@ -3,6 +3,7 @@ package dev.mainstay.sql.change;
 import dev.mainstay.sql.analyze.RegTypeNames;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
@@ -63,16 +64,23 @@ final class ChangeFormat {
         return PgArray.of(Types.get(Oids.TEXT), texts);
     }
 
-    /// Returns a row's values in the order of [#columns], or null for no row.
-    @Nullable PgArray values(Key rowKey, @Nullable Version row) {
+    /// Returns a row's values in the order of [#columns], or null for no row. Also returns null if
+    /// a large value is gone, because the table has been dropped or truncated since.
+    @Nullable PgArray values(Key rowKey, @Nullable Version row, LargeValue.Chunks chunks) {
         if (row == null) {
             return null;
         }
         @Nullable Object[] all = new @Nullable Object[layout.codec().columns()];
-        layout.codec().decodeAll(rowKey.bytes(), row.value(), 0, all);
+        layout.codec().decodeAll(rowKey.bytes(), row.value(), 0, all, chunks);
         @Nullable Object[] shown = new @Nullable Object[numbers.length];
         for (int i = 0; i < shown.length; i++) {
             var value = all[numbers[i] - 1];
+            if (value instanceof LargeValue large) {
+                value = large.find();
+                if (value == null) {
+                    return null;
+                }
+            }
             var type = layout.types().get(numbers[i] - 1);
             shown[i] = value == null ? null : type.codec().format(value, formats);
         }

@@ -8,6 +8,7 @@ import dev.mainstay.statemachine.mvcc.ChangeRows;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Version;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -29,6 +30,9 @@ final class InitialSnapshot {
     /// The key at which the first remaining table continues; null if that table has not been
     /// started.
     private byte @Nullable [] next;
+
+    /// The size of the large values that were read for the current row.
+    private long chunkBytes;
 
     /// @param lsn the LSN of the statement's snapshot
     InitialSnapshot(
@@ -75,12 +79,22 @@ final class InitialSnapshot {
                 var value =
                         Arrays.copyOfRange(rows.value(), rows.valueOffset(), rows.value().length);
                 var key = Key.copyOf(rows.key());
-                var row = form.values(key, Version.ofSql(rows.revision(), value));
+                var row = form.values(key, Version.ofSql(rows.revision(), value), this::chunk);
                 to.accept(ChangeRow.of(moment, "INSERT", form, null, row));
-                room -= value.length + TransactionRows.ROW_BYTES;
+                room -= value.length + chunkBytes + TransactionRows.ROW_BYTES;
+                chunkBytes = 0;
                 next = key.successor().bytes();
             }
         }
         return room;
+    }
+
+    private @Nullable ByteBuffer chunk(byte[] key) {
+        var chunk = transaction.getCommitted(key);
+        if (chunk == null) {
+            return null;
+        }
+        chunkBytes += chunk.value().length;
+        return ByteBuffer.wrap(chunk.value()).position(chunk.offset());
     }
 }

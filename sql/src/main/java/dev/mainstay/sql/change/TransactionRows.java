@@ -2,6 +2,7 @@ package dev.mainstay.sql.change;
 
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.DeadRanges;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// so a table's DROP or TRUNCATE precedes its row changes. Not thread-safe.
 final class TransactionRows {
 
-    private static final Key NO_KEY = Key.copyOf();
     static final long ROW_BYTES = 200;
 
     private final TableChanges changes;
@@ -105,7 +105,14 @@ final class TransactionRows {
         return made;
     }
 
+    /// Emits a row that has no values.
+    private void add(ChangeSet part, String operation, ChangeFormat table) {
+        bytes += ROW_BYTES;
+        to.accept(ChangeRow.of(part, operation, table, null, null));
+    }
+
     private void add(
+            ReadView view,
             ChangeSet part,
             String operation,
             ChangeFormat table,
@@ -114,9 +121,24 @@ final class TransactionRows {
             Key key) {
         bytes += ROW_BYTES + (old == null ? 0 : old.value().length);
         bytes += now == null ? 0 : now.value().length;
+        LargeValue.Chunks chunks = chunk -> chunk(view, chunk);
         to.accept(
                 ChangeRow.of(
-                        part, operation, table, table.values(key, old), table.values(key, now)));
+                        part,
+                        operation,
+                        table,
+                        table.values(key, old, chunks),
+                        table.values(key, now, chunks)));
+    }
+
+    /// Reads a chunk of a large value, even if the chunk has been deleted since.
+    private @Nullable ByteBuffer chunk(ReadView view, byte[] key) {
+        var version = view.history().firstWrittenAfter(Key.wrap(key), 0);
+        if (version == null) {
+            return null;
+        }
+        bytes += version.value().length;
+        return ByteBuffer.wrap(version.value());
     }
 
     private @Nullable ChangeFormat wanted(int storage) {
@@ -139,7 +161,14 @@ final class TransactionRows {
         boolean isNew = touched.previous() == 0;
         var old = isNew ? null : history.ended(key, part.revision());
         var now = touched.isPut() ? history.written(key, part.revision()) : null;
-        add(part, touched.isPut() ? isNew ? "INSERT" : "UPDATE" : "DELETE", form, old, now, key);
+        add(
+                view,
+                part,
+                touched.isPut() ? isNew ? "INSERT" : "UPDATE" : "DELETE",
+                form,
+                old,
+                now,
+                key);
     }
 
     /// Emits DROP or TRUNCATE if the key is the descriptor of a table that lost its storage.
@@ -153,7 +182,7 @@ final class TransactionRows {
         boolean isSame = old == null || (now != null && now.storage() == old.storage());
         if (old != null && !isSame && wanted.has(old, before)) {
             var form = TablesByStorage.of(before, changes.layouts).form(old);
-            add(part, now == null ? "DROP" : "TRUNCATE", form, null, null, NO_KEY);
+            add(part, now == null ? "DROP" : "TRUNCATE", form);
         }
     }
 
@@ -170,7 +199,7 @@ final class TransactionRows {
         long newest = view.position().revision();
         var today = changes.catalogs.at(view, newest, present).relation(table.oid());
         if (today == null || today.storage() != storage) {
-            add(part, "INSERT", form, null, null, NO_KEY);
+            add(part, "INSERT", form);
             return true;
         }
         var from = next == null ? Key.wrap(range) : next;
@@ -184,7 +213,7 @@ final class TransactionRows {
                         next = key;
                         return false;
                     }
-                    add(part, "INSERT", form, null, version, key);
+                    add(view, part, "INSERT", form, null, version, key);
                     return true;
                 });
         return next == null;

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.Relation.Trigger;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Runs trigger functions.
@@ -23,6 +24,10 @@ public interface TriggerCalls {
             @Nullable PgRecord before,
             @Nullable PgRecord now,
             @Nullable TransitionTables changes);
+
+    /// Returns the names of the fields of NEW and OLD that a trigger's function may read, or null
+    /// for all. The function passes the other fields on without looking at them.
+    @Nullable Set<String> fieldsRead(Trigger trigger);
 
     /// The transition tables: all rows that a statement changed, as arrays.
     interface TransitionTables {

@@ -14,6 +14,7 @@ import dev.mainstay.sql.function.RoutineCalls;
 import dev.mainstay.sql.function.TriggerCalls;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.parse.Parser;
+import dev.mainstay.sql.parse.TriggerFields;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
@@ -25,6 +26,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Runs user-defined functions, procedures, trigger functions and DO blocks, and caches their
@@ -119,6 +121,14 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         } finally {
             depth--;
         }
+    }
+
+    @Override
+    public @Nullable Set<String> fieldsRead(Trigger trigger) {
+        var routine = catalog().routine(trigger.function());
+        return routine != null && routine.language().equals("plpgsql")
+                ? TriggerFields.of(routine.source())
+                : null;
     }
 
     /// Implements `suppress_redundant_updates_trigger`: returns null for an update that changes

@@ -29,12 +29,13 @@ public final class EtcdRows implements RowFormat {
     }
 
     @Override
-    public byte[] encode(@Nullable Object[] row) {
+    public byte[] encode(@Nullable Object[] row, LargeValueSink sink) {
         return row[1] instanceof Bytes value ? value.bytes() : new byte[0];
     }
 
     @Override
-    public @Nullable Object decode(byte[] key, byte[] bytes, int offset, int column) {
+    public @Nullable Object decode(
+            byte[] key, byte[] bytes, int offset, int column, LargeValue.Chunks chunks) {
         // An uncommitted write of this transaction has no header.
         boolean isOwn = offset == 0;
         return switch (column) {
@@ -68,9 +69,14 @@ public final class EtcdRows implements RowFormat {
     }
 
     @Override
-    public void decodeAll(byte[] key, byte[] bytes, int offset, @Nullable Object[] row) {
+    public void decodeAll(
+            byte[] key,
+            byte[] bytes,
+            int offset,
+            @Nullable Object[] row,
+            LargeValue.Chunks chunks) {
         for (int i = 0; i < COLUMNS; i++) {
-            row[i] = decode(key, bytes, offset, i);
+            row[i] = decode(key, bytes, offset, i, chunks);
         }
     }
 

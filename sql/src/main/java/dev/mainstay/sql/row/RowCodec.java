@@ -1,19 +1,24 @@
 package dev.mainstay.sql.row;
 
 import dev.mainstay.sql.type.PgType;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes a table's rows. Immutable. A row consists of:
 ///
-/// - a byte for the format, 1;
+/// - a byte for the format: 1, or 2 if the row has a [LargeValue];
 /// - the number of columns as a varint. Columns that were added later read as their missing value;
 /// - the null bitmap, lowest bit first;
 /// - the fixed-size columns, which take their space even when NULL;
-/// - the other columns, unless NULL: a varint length and the bytes.
+/// - the other columns, unless NULL: a varint length and the bytes. In format 2 the varint is twice
+///   the length, plus 1 if the bytes are a [LargeValue.Reference].
+///
+/// The largest values of a row are stored outside it, until the others are small enough.
 public final class RowCodec implements RowFormat {
 
     private static final int FORMAT = 1;
+    private static final int FORMAT_WITH_REFERENCES = 2;
 
     private final ValueFormat[] forms;
     private final @Nullable Object[] missing;
@@ -43,21 +48,64 @@ public final class RowCodec implements RowFormat {
     }
 
     @Override
-    public byte[] encode(@Nullable Object[] row) {
-        int count = forms.length;
-        int bits = (count + 7) / 8;
-        int begin = 1 + varintBytes(count) + bits;
-        int size = begin + fixed[count];
-        byte[][] parts = new byte[count][];
-        for (int i = 0; i < count; i++) {
+    public byte[] encode(@Nullable Object[] row, LargeValueSink sink) {
+        byte[][] parts = new byte[forms.length][];
+        var outside = new BitSet(0);
+        long inside = 0;
+        for (int i = 0; i < parts.length; i++) {
             var value = row[i];
-            if (value != null && forms[i].width() == 0) {
+            if (value instanceof LargeValue large) {
+                parts[i] = large.reference().encode();
+                outside.set(i);
+            } else if (value != null && forms[i].width() == 0) {
                 parts[i] = forms[i].bytes(value);
-                size += varintBytes(parts[i].length) + parts[i].length;
+                if (parts[i].length > sink.rowBytesMax()) {
+                    // Storing it at once leaves only one large copy in memory.
+                    parts[i] = sink.store(parts[i]).encode();
+                    outside.set(i);
+                } else {
+                    inside += parts[i].length;
+                }
+            }
+        }
+        while (inside > sink.rowBytesMax()) {
+            int largest = largest(parts, outside);
+            if (parts[largest].length <= LargeValue.Reference.BYTES) {
+                break;
+            }
+            inside -= parts[largest].length;
+            parts[largest] = sink.store(parts[largest]).encode();
+            outside.set(largest);
+        }
+        return assemble(row, parts, outside);
+    }
+
+    /// Returns the column of the largest value that is still within the row.
+    private static int largest(byte[][] parts, BitSet outside) {
+        int largest = -1;
+        for (int i = 0; i < parts.length; i++) {
+            if (parts[i] != null
+                    && !outside.get(i)
+                    && (largest < 0 || parts[i].length > parts[largest].length)) {
+                largest = i;
+            }
+        }
+        return largest;
+    }
+
+    /// @param parts the bytes of the variable-size values, or of their references
+    private byte[] assemble(@Nullable Object[] row, byte[][] parts, BitSet outside) {
+        int count = forms.length;
+        int flagBits = outside.isEmpty() ? 0 : 1;
+        int begin = 1 + varintBytes(count) + (count + 7) / 8;
+        int size = begin + fixed[count];
+        for (var part : parts) {
+            if (part != null) {
+                size = Math.addExact(size, varintBytes(part.length << flagBits) + part.length);
             }
         }
         var bytes = new byte[size];
-        bytes[0] = FORMAT;
+        bytes[0] = (byte) (outside.isEmpty() ? FORMAT : FORMAT_WITH_REFERENCES);
         int at = varint(bytes, 1, count);
         int end = begin + fixed[count];
         for (int i = 0; i < count; i++) {
@@ -67,7 +115,7 @@ public final class RowCodec implements RowFormat {
             } else if (forms[i].width() > 0) {
                 forms[i].write(bytes, begin + offsets[i], value);
             } else {
-                end = varint(bytes, end, parts[i].length);
+                end = varint(bytes, end, (parts[i].length << flagBits) | (outside.get(i) ? 1 : 0));
                 System.arraycopy(parts[i], 0, bytes, end, parts[i].length);
                 end += parts[i].length;
             }
@@ -76,7 +124,8 @@ public final class RowCodec implements RowFormat {
     }
 
     @Override
-    public @Nullable Object decode(byte[] key, byte[] bytes, int offset, int column) {
+    public @Nullable Object decode(
+            byte[] key, byte[] bytes, int offset, int column, LargeValue.Chunks chunks) {
         int count = count(bytes, offset);
         if (column >= count) {
             return missing[column];
@@ -92,23 +141,49 @@ public final class RowCodec implements RowFormat {
             return forms[column].read(bytes, from, from + width);
         }
         int at = begin + fixed[count];
+        int flagBits = flagBits(bytes, offset);
         for (int i = 0; i < column; i++) {
             if (forms[i].width() == 0 && !isNull(bytes, bits, i)) {
-                int length = readVarint(bytes, at);
-                at += varintBytes(length) + length;
+                int header = readVarint(bytes, at);
+                at += varintBytes(header) + (header >> flagBits);
             }
         }
-        int length = readVarint(bytes, at);
-        int from = at + varintBytes(length);
-        return forms[column].read(bytes, from, from + length);
+        int header = readVarint(bytes, at);
+        return read(forms[column], bytes, at + varintBytes(header), header, flagBits, chunks);
+    }
+
+    /// Reads a variable-size value or its reference.
+    ///
+    /// @param header the varint in front of the bytes
+    private static Object read(
+            ValueFormat form,
+            byte[] bytes,
+            int from,
+            int header,
+            int flagBits,
+            LargeValue.Chunks chunks) {
+        return (header & flagBits) == 0
+                ? form.read(bytes, from, from + (header >> flagBits))
+                : new LargeValue(LargeValue.Reference.decode(bytes, from), form, chunks);
+    }
+
+    /// Returns how many low bits of the row's lengths are flags.
+    private static int flagBits(byte[] bytes, int offset) {
+        return bytes[offset] == FORMAT ? 0 : 1;
     }
 
     @Override
-    public void decodeAll(byte[] key, byte[] bytes, int offset, @Nullable Object[] row) {
+    public void decodeAll(
+            byte[] key,
+            byte[] bytes,
+            int offset,
+            @Nullable Object[] row,
+            LargeValue.Chunks chunks) {
         int count = count(bytes, offset);
         int bits = offset + 1 + varintBytes(count);
         int begin = bits + (count + 7) / 8;
         int at = begin + fixed[Math.min(count, forms.length)];
+        int flagBits = flagBits(bytes, offset);
         for (int i = 0; i < forms.length; i++) {
             if (i >= count) {
                 row[i] = missing[i];
@@ -118,12 +193,17 @@ public final class RowCodec implements RowFormat {
                 int from = begin + offsets[i];
                 row[i] = forms[i].read(bytes, from, from + forms[i].width());
             } else {
-                int length = readVarint(bytes, at);
-                at += varintBytes(length);
-                row[i] = forms[i].read(bytes, at, at + length);
-                at += length;
+                int header = readVarint(bytes, at);
+                at += varintBytes(header);
+                row[i] = read(forms[i], bytes, at, header, flagBits, chunks);
+                at += header >> flagBits;
             }
         }
+    }
+
+    @Override
+    public boolean hasLargeValues(byte[] bytes, int offset) {
+        return bytes[offset] == FORMAT_WITH_REFERENCES;
     }
 
     @Override
@@ -132,7 +212,7 @@ public final class RowCodec implements RowFormat {
     }
 
     private static int count(byte[] bytes, int offset) {
-        if (bytes[offset] != FORMAT) {
+        if (bytes[offset] != FORMAT && bytes[offset] != FORMAT_WITH_REFERENCES) {
             throw new IllegalStateException("unknown format of rows: " + bytes[offset]);
         }
         return readVarint(bytes, offset + 1);

@@ -7,12 +7,20 @@ public interface RowFormat {
 
     int columns();
 
+    /// Returns whether the row that begins at `offset` has a [LargeValue].
+    default boolean hasLargeValues(byte[] bytes, int offset) {
+        return false;
+    }
+
     /// @param row indexed by attribute number − 1; it may be longer than the table has columns
-    byte[] encode(@Nullable Object[] row);
+    byte[] encode(@Nullable Object[] row, LargeValueSink sink);
 
-    /// Decodes one column of the row that begins at `offset`.
-    @Nullable Object decode(byte[] key, byte[] bytes, int offset, int column);
+    /// Decodes one column of the row that begins at `offset`. A value that lies outside the row is
+    /// returned as a [LargeValue], which reads from `chunks`.
+    @Nullable Object decode(
+            byte[] key, byte[] bytes, int offset, int column, LargeValue.Chunks chunks);
 
-    /// Decodes all columns into `row`.
-    void decodeAll(byte[] key, byte[] bytes, int offset, @Nullable Object[] row);
+    /// Decodes all columns into `row`, as [#decode] does.
+    void decodeAll(
+            byte[] key, byte[] bytes, int offset, @Nullable Object[] row, LargeValue.Chunks chunks);
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.row;
 
 import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Oids;
@@ -33,6 +34,16 @@ abstract class ValueFormat {
     }
 
     abstract Object read(byte[] row, int from, int to);
+
+    /// Reads a value that fills an array, which the value may keep.
+    Object readOwned(byte[] bytes) {
+        return read(bytes, 0, bytes.length);
+    }
+
+    /// Returns how many times its size a value takes in memory during [#readOwned].
+    int copiesToRead() {
+        return 2;
+    }
 
     /// Encodes a value of a variable-size type.
     byte[] bytes(Object value) {
@@ -298,7 +309,9 @@ abstract class ValueFormat {
 
         @Override
         byte[] bytes(Object value) {
-            return ((String) value).getBytes(StandardCharsets.UTF_8);
+            var text = (String) value;
+            NodeHeap.OF_PROCESS.need(text.length());
+            return text.getBytes(StandardCharsets.UTF_8);
         }
 
         @Override
@@ -318,6 +331,16 @@ abstract class ValueFormat {
         Object read(byte[] row, int from, int to) {
             return Bytes.wrap(Arrays.copyOfRange(row, from, to));
         }
+
+        @Override
+        Object readOwned(byte[] bytes) {
+            return Bytes.wrap(bytes);
+        }
+
+        @Override
+        int copiesToRead() {
+            return 1;
+        }
     }
 
     /// Uses the wire protocol's binary format, which never changes because drivers rely on it.
@@ -336,7 +359,12 @@ abstract class ValueFormat {
 
         @Override
         Object read(byte[] row, int from, int to) {
-            return type.codec().decode(Arrays.copyOfRange(row, from, to), -1);
+            return readOwned(Arrays.copyOfRange(row, from, to));
+        }
+
+        @Override
+        Object readOwned(byte[] bytes) {
+            return type.codec().decode(bytes, -1);
         }
     }
 }

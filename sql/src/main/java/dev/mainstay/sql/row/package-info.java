@@ -1,6 +1,7 @@
 /// The stored encodings of rows and index keys: [KeyEncoder] writes keys whose bytes sort as the
-/// values do, and [RowCodec] writes rows in which a column is found without decoding the others.
-/// Part of the disk format, which `sql/DESIGN.md` describes.
+/// values do, and [RowCodec] writes rows in which a column is found without decoding the others. A
+/// [LargeValue] lies outside its row, where a [LargeValueSink] has stored it. Part of the disk
+/// format, which `sql/DESIGN.md` describes.
 ///
 /// Index keys are never decoded: a row's value holds all its columns.
 @NullMarked

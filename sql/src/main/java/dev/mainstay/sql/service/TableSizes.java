@@ -14,6 +14,10 @@ public interface TableSizes {
     /// Returns the size of a table without its indexes.
     Size size(Relation relation);
 
+    /// Returns the size of the values that lie outside a table's rows, which [#size] does not
+    /// count.
+    long largeValueBytes(Relation table);
+
     /// Returns the size of one index.
     Size size(Relation relation, Relation.Index index);
 

@@ -4,7 +4,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.txn.Isolation;
@@ -35,9 +34,9 @@ final class ConflictAction {
                         ? RowLockMode.REMOVAL
                         : RowLockMode.REWRITE;
         lock = plan.isUpdate() ? strength : null;
-        values = Evaluators.compile(plan.values(), execution);
+        values = LargeValues.compile(plan.values(), execution);
         condition =
-                plan.condition() == null ? null : Evaluators.compile(plan.condition(), execution);
+                plan.condition() == null ? null : LargeValues.compile(plan.condition(), execution);
     }
 
     /// Returns the key of the row that conflicts with `proposed`, or null. For DO UPDATE, locks
@@ -103,9 +102,8 @@ final class ConflictAction {
                     "could not serialize access due to concurrent delete");
         }
         transaction.readSet().expectRevision(key, row.revision());
-        var codec = writer.layout().codec();
-        @Nullable Object[] before = new @Nullable Object[codec.columns()];
-        codec.decodeAll(key, row.value(), row.offset(), before);
+        @Nullable Object[] before =
+                writer.layout().decode(key, row.value(), row.offset(), transaction);
         if (condition != null && !condition.isTrue(before, proposed)) {
             return null;
         }

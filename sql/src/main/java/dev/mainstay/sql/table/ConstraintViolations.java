@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,7 +123,7 @@ final class ConstraintViolations {
             if (!column.isDropped() && mayShow(List.of(column.number()))) {
                 names.add(column.name());
                 types.add(layout.types().get(column.number() - 1));
-                values.add(row[column.number() - 1]);
+                values.add(LargeValue.resolve(row[column.number() - 1]));
             }
         }
         var shown = texts(types, values.toArray(), true);

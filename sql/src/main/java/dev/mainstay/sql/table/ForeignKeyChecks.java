@@ -7,10 +7,10 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.ForeignKeyAction;
+import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-import dev.mainstay.sql.type.ValueIdentity;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -181,8 +181,7 @@ final class ForeignKeyChecks {
             boolean isRespelled =
                     foreign(reference).onUpdate() != ForeignKeyAction.NO_ACTION
                             && columns.stream()
-                                    .anyMatch(
-                                            c -> !ValueIdentity.isSame(before[c - 1], now[c - 1]));
+                                    .anyMatch(c -> !TableLayout.isSame(before[c - 1], now[c - 1]));
             if (isRespelled || differ(layout, columns, before, now)) {
                 queueForRemovedKey(
                         layout, reference, values(columns, before), values(columns, now));
@@ -364,7 +363,7 @@ final class ForeignKeyChecks {
     static @Nullable Object[] values(List<Integer> columns, @Nullable Object[] row) {
         @Nullable Object[] values = new @Nullable Object[columns.size()];
         for (int i = 0; i < values.length; i++) {
-            values[i] = row[columns.get(i) - 1];
+            values[i] = LargeValue.resolve(row[columns.get(i) - 1]);
         }
         return values;
     }
@@ -376,7 +375,8 @@ final class ForeignKeyChecks {
             @Nullable Object[] now) {
         for (int column : columns) {
             var codec = layout.types().get(column - 1).codec();
-            if (!codec.isEqual(before[column - 1], now[column - 1])) {
+            if (!codec.isEqual(
+                    LargeValue.resolve(before[column - 1]), LargeValue.resolve(now[column - 1]))) {
                 return true;
             }
         }

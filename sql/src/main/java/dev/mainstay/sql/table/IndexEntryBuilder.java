@@ -2,9 +2,10 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.row.LargeValue;
 import org.jspecify.annotations.Nullable;
 
 /// Computes the values of one index from a row, and whether a partial index contains the row.
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class IndexEntryBuilder {
 
     private final IndexKeys keys;
+    private final Plan.@Nullable IndexRule rule;
     private final int[] columns;
     private final @Nullable Evaluator[] expressions;
     private final @Nullable Evaluator predicate;
@@ -21,22 +23,47 @@ final class IndexEntryBuilder {
         var parts = keys.index().parts();
         columns = new int[parts.size()];
         expressions = new @Nullable Evaluator[parts.size()];
-        var rule = rules.indexes().get(keys.index().oid());
+        rule = rules.indexes().get(keys.index().oid());
         for (int i = 0; i < columns.length; i++) {
             columns[i] = parts.get(i).column();
             var expression = rule == null ? null : rule.parts().get(i);
             if (expression != null) {
-                expressions[i] = Evaluators.compile(expression, execution);
+                expressions[i] = LargeValues.compile(expression, execution);
             } else if (columns[i] == 0) {
                 throw new AssertionError("no rule for index " + keys.index().name());
             }
         }
         var condition = rule == null ? null : rule.predicate();
-        predicate = condition == null ? null : Evaluators.compile(condition, execution);
+        predicate = condition == null ? null : LargeValues.compile(condition, execution);
     }
 
     IndexKeys keys() {
         return keys;
+    }
+
+    /// Returns whether an UPDATE has left all columns alone that the index reads.
+    @SuppressWarnings("ReferenceEquality") // `now` began as a copy of `before`
+    boolean hasSameInputs(@Nullable Object[] before, @Nullable Object[] now) {
+        for (int i = 0; i < before.length; i++) {
+            if (before[i] != now[i] && reads(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean reads(int position) {
+        for (int i = 0; i < columns.length; i++) {
+            if (columns[i] == position + 1
+                    || (rule != null && reads(rule.parts().get(i), position))) {
+                return true;
+            }
+        }
+        return rule != null && reads(rule.predicate(), position);
+    }
+
+    private static boolean reads(@Nullable Expr expression, int position) {
+        return expression != null && LargeValues.uses(expression, 0, position);
     }
 
     boolean covers(@Nullable Object[] row) {
@@ -49,7 +76,7 @@ final class IndexEntryBuilder {
             var expression = expressions[i];
             values[i] =
                     expression == null
-                            ? row[columns[i] - 1]
+                            ? LargeValue.resolve(row[columns[i] - 1])
                             : expression.value(row, Evaluator.NO_ROW);
         }
         return values;

@@ -40,7 +40,7 @@ final class IndexScan implements Rows {
         this.layout = layout;
         keys = layout.keys(plan.index().oid());
 
-        shape = new ScanProjection(layout, plan.columns());
+        shape = new ScanProjection(layout, plan.columns(), plan.filter(), execution.transaction());
         filter = plan.filter() == null ? null : Evaluators.compile(plan.filter(), execution);
         seeks = new IndexSeeks(plan, keys, execution);
     }
@@ -89,7 +89,7 @@ final class IndexScan implements Rows {
 
     private @Nullable Object @Nullable [] filtered(@Nullable Object[] row) {
         read++;
-        return filter == null || filter.isTrue(row, Evaluator.NO_ROW) ? row : null;
+        return filter == null || filter.isTrue(row, Evaluator.NO_ROW) ? shape.complete(row) : null;
     }
 
     private @Nullable Object @Nullable [] nextEntry(KeyCursor cursor) {
@@ -108,7 +108,8 @@ final class IndexScan implements Rows {
                 var stored = execution.transaction().get(key);
                 row = stored == null ? null : shape.of(key, stored);
             }
-            if (row != null && filtered(row) != null) {
+            row = row == null ? null : filtered(row);
+            if (row != null) {
                 return row;
             }
         }

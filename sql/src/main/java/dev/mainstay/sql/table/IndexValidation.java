@@ -10,6 +10,7 @@ import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteCursor;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -224,7 +225,17 @@ public final class IndexValidation implements AutoCloseable {
         }
 
         private IndexKeys.@Nullable Entry entry(byte[] key, byte[] record, InvalidIndex entries) {
-            return entries.entry(key, entries.decode(key, record, VersionRecords.SQL_HEADER));
+            return entries.entry(
+                    key, entries.decode(key, record, VersionRecords.SQL_HEADER, this::chunk));
+        }
+
+        /// Reads a chunk of a large value from the snapshot that has it.
+        private @Nullable ByteBuffer chunk(byte[] key) {
+            var record = now.record(key);
+            record = record == null ? built.record(key) : record;
+            return record == null
+                    ? null
+                    : ByteBuffer.wrap(record).position(VersionRecords.SQL_HEADER);
         }
 
         private byte[] rowOf(byte[] entryKey, byte[] record) {

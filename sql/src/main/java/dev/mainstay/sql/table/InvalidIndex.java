@@ -3,6 +3,7 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
@@ -55,9 +56,9 @@ final class InvalidIndex {
         }
     }
 
-    @Nullable Object[] decode(byte[] key, byte[] value, int offset) {
+    @Nullable Object[] decode(byte[] key, byte[] value, int offset, LargeValue.Chunks chunks) {
         @Nullable Object[] row = new @Nullable Object[layout.codec().columns()];
-        layout.codec().decodeAll(key, value, offset, row);
+        layout.codec().decodeAll(key, value, offset, row, chunks);
         return row;
     }
 
@@ -168,7 +169,7 @@ final class InvalidIndex {
         if (stored == null) {
             return null;
         }
-        @Nullable Object[] row = decode(key, stored.value(), stored.offset());
+        @Nullable Object[] row = layout.decode(key, stored.value(), stored.offset(), transaction);
         var entry = oldEntry(key, row);
         return entry != null && Arrays.equals(entry.key(), entryKey) ? row : null;
     }

@@ -53,7 +53,7 @@ final class ModifiedRows implements Rows {
         transaction = execution.transaction();
         input = execution.open(plan.input());
         values = Evaluators.compile(plan.values(), execution);
-        returning = Evaluators.compile(plan.returning(), execution);
+        returning = LargeValues.compile(plan.returning(), execution);
         boolean isInsert = plan.command() == Query.Command.INSERT;
         // For a BEFORE trigger PostgreSQL locks the row as if every column of SET changed.
         boolean isRewrite =

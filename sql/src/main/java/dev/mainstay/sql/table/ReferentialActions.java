@@ -9,6 +9,7 @@ import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
@@ -234,7 +235,9 @@ final class ReferentialActions {
             var type = parent.types().get(referred.get(i) - 1);
             var value =
                     keys.conversion.toParent(
-                            row[own.get(i) - 1], child.types().get(own.get(i) - 1), type);
+                            LargeValue.resolve(row[own.get(i) - 1]),
+                            child.types().get(own.get(i) - 1),
+                            type);
             if (value == null || !type.codec().isEqual(value, key[i])) {
                 return false;
             }
@@ -338,11 +341,8 @@ final class ReferentialActions {
                 : new Child(key, row, decode(layout, key, row.value(), row.offset()));
     }
 
-    private static @Nullable Object[] decode(
-            TableLayout layout, byte[] key, byte[] value, int offset) {
-        @Nullable Object[] values = new @Nullable Object[layout.codec().columns()];
-        layout.codec().decodeAll(key, value, offset, values);
-        return values;
+    private @Nullable Object[] decode(TableLayout layout, byte[] key, byte[] value, int offset) {
+        return layout.decode(key, value, offset, execution.transaction());
     }
 
     private boolean refers(
@@ -353,7 +353,7 @@ final class ReferentialActions {
         var columns = reference.constraint().columns();
         for (int i = 0; i < key.length; i++) {
             var codec = layout.types().get(columns.get(i) - 1).codec();
-            var value = row[columns.get(i) - 1];
+            var value = LargeValue.resolve(row[columns.get(i) - 1]);
             var sought = key[i];
             if (value == null || sought == null || codec.compare(value, sought) != 0) {
                 return false;

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.service.ChangeTexts;
 import dev.mainstay.sql.service.Cluster.Change;
 import dev.mainstay.sql.type.Oids;
@@ -12,6 +13,7 @@ import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +41,7 @@ public final class RowChangeTexts implements ChangeTexts {
             boolean isRow = key.length > PREFIX_BYTES && key[0] == Keyspace.TABLE;
             var layout = isRow ? tables.get(ByteBuffer.wrap(key).getInt(1)) : null;
             if (layout != null) {
-                texts.add(text(layout, change));
+                texts.add(text(layout, change, chunk -> chunk(changes, chunk)));
             }
         }
         return texts;
@@ -66,20 +68,42 @@ public final class RowChangeTexts implements ChangeTexts {
         return new TableLayout(table, type -> Objects.requireNonNull(env.catalog().type(type)));
     }
 
-    private String text(TableLayout layout, Change change) {
+    private static @Nullable ByteBuffer chunk(List<Change> changes, byte[] key) {
+        for (var change : changes) {
+            var value = change.row();
+            if (value != null && Arrays.equals(change.key(), key)) {
+                return ByteBuffer.wrap(value);
+            }
+        }
+        return null;
+    }
+
+    private String text(TableLayout layout, Change change, LargeValue.Chunks chunks) {
         var table = layout.table();
         var schema = env.catalog().namespace(table.namespace());
         var name = (schema == null ? "" : schema.name() + ".") + table.name();
         var said = change.isDeleted() ? "deleted from " + name : name;
         var row = change.row();
-        return row == null ? said : said + " " + row(layout, change.key(), row);
+        return row == null ? said : said + " " + row(layout, change.key(), row, chunks);
     }
 
-    private String row(TableLayout layout, byte[] key, byte[] row) {
+    /// Formats a row. A large value that its transaction has not written is left out, and named.
+    private String row(TableLayout layout, byte[] key, byte[] row, LargeValue.Chunks chunks) {
         @Nullable Object[] fields = new @Nullable Object[layout.codec().columns()];
-        layout.codec().decodeAll(key, row, 0, fields);
+        layout.codec().decodeAll(key, row, 0, fields, chunks);
+        var omitted = new ArrayList<String>();
+        for (var column : layout.table().columns()) {
+            int at = column.number() - 1;
+            if (!column.isDropped()
+                    && fields[at] instanceof LargeValue large
+                    && large.find() == null) {
+                fields[at] = null;
+                omitted.add(column.name());
+            }
+        }
         return Types.get(Oids.RECORD)
-                .codec()
-                .format(ScanProjection.record(layout, fields), env.formats());
+                        .codec()
+                        .format(ScanProjection.record(layout, fields, _ -> true), env.formats())
+                + (omitted.isEmpty() ? "" : " without the unchanged " + String.join(", ", omitted));
     }
 }

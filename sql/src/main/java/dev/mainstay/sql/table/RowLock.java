@@ -186,9 +186,9 @@ final class RowLock {
         if (found == LockResult.DELETED) {
             row[keyColumn] = null;
         } else if (found == LockResult.CHANGED) {
+            var shape = new ScanProjection(layout, table.attributes(), null, transaction);
             @Nullable Object[] values =
-                    new ScanProjection(layout, table.attributes())
-                            .of(key, Objects.requireNonNull(newest));
+                    shape.complete(shape.of(key, Objects.requireNonNull(newest)));
             for (int i = 0; i < values.length; i++) {
                 row[table.positions()[i]] = values[i];
             }
@@ -206,8 +206,6 @@ final class RowLock {
     }
 
     private @Nullable Object[] decoded(StoredRow row) {
-        @Nullable Object[] values = new @Nullable Object[layout.codec().columns()];
-        layout.codec().decodeAll(key, row.value(), row.offset(), values);
-        return values;
+        return layout.decode(key, row.value(), row.offset(), transaction);
     }
 }

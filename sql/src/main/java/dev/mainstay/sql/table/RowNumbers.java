@@ -24,12 +24,17 @@ public final class RowNumbers {
     }
 
     long next(Relation table) {
+        return next(table.storage());
+    }
+
+    /// Returns an id for a large value. All tables share one counter.
+    long nextLargeValue() {
+        return next(0);
+    }
+
+    private long next(int storage) {
         var counter =
-                new KeyBuilder()
-                        .int1(Keyspace.CATALOG)
-                        .int1(ROWS)
-                        .int4(table.storage())
-                        .toByteArray();
+                new KeyBuilder().int1(Keyspace.CATALOG).int1(ROWS).int4(storage).toByteArray();
         return database.allocate(counter, 1);
     }
 }

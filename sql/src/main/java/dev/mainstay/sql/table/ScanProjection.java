@@ -2,10 +2,14 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.row.RowFormat;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.PgRecord;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes the columns that a scan wants from a stored row, system columns included: see
@@ -26,7 +30,17 @@ final class ScanProjection {
     private final @Nullable Object[] all;
     private final @Nullable Object[] output;
 
-    ScanProjection(TableLayout layout, int[] columns) {
+    private final LargeValue.Chunks chunks;
+    private final IntPredicate isFiltered;
+
+    /// Of the row that was decoded last.
+    private boolean hasLargeValues;
+
+    /// @param filter the condition that the scan tests before it calls [#complete], or null
+    ScanProjection(
+            TableLayout layout, int[] columns, @Nullable Expr filter, Transaction transaction) {
+        chunks = LargeValues.chunks(transaction);
+        isFiltered = column -> filter != null && LargeValues.uses(filter, 0, column);
         this.layout = layout;
         this.codec = layout.codec();
         this.columns = columns;
@@ -35,7 +49,8 @@ final class ScanProjection {
         output = new @Nullable Object[columns.length];
     }
 
-    /// Decodes the cursor's row. The returned array is reused for the next row.
+    /// Decodes the cursor's row. The returned array is reused for the next row. Large values are
+    /// read only if the filter needs them.
     @Nullable Object[] of(KeyCursor row) {
         return of(row.key(), row.value(), row.valueOffset(), row.revision());
     }
@@ -46,17 +61,26 @@ final class ScanProjection {
 
     private @Nullable Object[] of(byte[] key, byte[] value, int offset, long revision) {
         if (isWide) {
-            codec.decodeAll(key, value, offset, all);
+            codec.decodeAll(key, value, offset, all, chunks);
         }
         for (int i = 0; i < columns.length; i++) {
             int column = columns[i];
             if (column > 0) {
-                output[i] = isWide ? all[column - 1] : codec.decode(key, value, offset, column - 1);
+                output[i] =
+                        isWide
+                                ? all[column - 1]
+                                : codec.decode(key, value, offset, column - 1, chunks);
             } else {
                 output[i] = system(column, key, value, offset, revision);
             }
         }
-        return output;
+        hasLargeValues = codec.hasLargeValues(value, offset);
+        return hasLargeValues ? LargeValue.resolve(output, isFiltered) : output;
+    }
+
+    /// Reads the remaining large values of the last row, which has passed the filter.
+    @Nullable Object[] complete(@Nullable Object[] row) {
+        return hasLargeValues ? LargeValue.resolve(row, _ -> true) : row;
     }
 
     private @Nullable Object system(
@@ -80,18 +104,21 @@ final class ScanProjection {
 
     private PgRecord whole(byte[] key, byte[] value, int offset) {
         @Nullable Object[] fields = new @Nullable Object[codec.columns()];
-        codec.decodeAll(key, value, offset, fields);
-        return record(layout, fields);
+        codec.decodeAll(key, value, offset, fields, chunks);
+        return record(layout, fields, _ -> true);
     }
 
     /// Returns the row as a value of the table's row type.
-    static PgRecord record(TableLayout layout, @Nullable Object[] row) {
+    ///
+    /// @param isRead selects the large values that are read; the others stay references
+    static PgRecord record(TableLayout layout, @Nullable Object[] row, IntPredicate isRead) {
         @Nullable Object[] fields = row.clone();
         for (var column : layout.table().columns()) {
             if (column.isDropped()) {
                 fields[column.number() - 1] = null;
             }
         }
-        return new PgRecord(layout.table().rowType(), layout.rowTypes(), fields);
+        return new PgRecord(
+                layout.table().rowType(), layout.rowTypes(), LargeValue.resolve(fields, isRead));
     }
 }

@@ -12,6 +12,7 @@ import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.plan.RowRuleReader;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.Transaction;
@@ -52,16 +53,32 @@ public final class StoredRewrite implements TableRewrite {
     public void begin(Transaction transaction, int storage) {
         var from = TableLayout.prefix(storage);
         transaction.addPrivateRange(from, IndexKeys.endOfPrefix(from));
+        var chunks = LargeValue.prefix(storage);
+        transaction.addPrivateRange(chunks, IndexKeys.endOfPrefix(chunks));
     }
 
     @Override
     public void discard(Context context, int storage) {
         var from = TableLayout.prefix(storage);
         context.transaction().deleteRange(from, IndexKeys.endOfPrefix(from));
+        if (hasLargeValues(context, storage)) {
+            var chunks = LargeValue.prefix(storage);
+            context.transaction().deleteRange(chunks, IndexKeys.endOfPrefix(chunks));
+        }
+    }
+
+    private static boolean hasLargeValues(Context context, int storage) {
+        var from = LargeValue.prefix(storage);
+        try (var chunks = context.transaction().scanNewest(from, IndexKeys.endOfPrefix(from))) {
+            return chunks.next();
+        }
     }
 
     @Override
     public boolean clear(Context context, int storage, int count) {
+        if (hasLargeValues(context, storage)) {
+            return false;
+        }
         var from = TableLayout.prefix(storage);
         var keys = new ArrayList<byte[]>();
         try (KeyCursor rows = context.transaction().scanNewest(from, IndexKeys.endOfPrefix(from))) {
@@ -100,9 +117,13 @@ public final class StoredRewrite implements TableRewrite {
             while (rows.next()) {
                 progress.add(Progress.Counter.TUPLES_DONE, 1);
                 execution.checkCancelled();
-                @Nullable Object[] row = new @Nullable Object[layout.codec().columns()];
-                layout.codec().decodeAll(rows.key(), rows.value(), rows.valueOffset(), row);
-                user.take(rows.key(), row);
+                user.take(
+                        rows.key(),
+                        layout.decode(
+                                rows.key(),
+                                rows.value(),
+                                rows.valueOffset(),
+                                execution.transaction()));
             }
         }
     }
@@ -190,7 +211,7 @@ public final class StoredRewrite implements TableRewrite {
             if (rule == null) {
                 throw new AssertionError("no rule for " + constraint.name());
             }
-            var condition = Evaluators.compile(rule, execution);
+            var condition = LargeValues.compile(rule, execution);
             forEach(
                     table,
                     execution,
@@ -267,7 +288,7 @@ public final class StoredRewrite implements TableRewrite {
             values.forEach((column, value) ->
                     changed.put(
                             column,
-                            Evaluators.compile(RowRuleReader.row(before, value), execution)));
+                            LargeValues.compile(RowRuleReader.row(before, value), execution)));
             int kept = Math.min(before.columns().size(), after.columns().size());
             forEach(
                     before,

@@ -2,6 +2,7 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.service.TableActivity.Event;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.service.TableSizes;
@@ -47,6 +48,11 @@ public final class StoredSizes implements TableSizes {
         int pages = pages(TableLayout.prefix(storage));
         var known = env.catalog().statistics(table);
         return new Size(known == null ? -1 : known.rows(), pages, (long) pages * PAGE_BYTES);
+    }
+
+    @Override
+    public long largeValueBytes(Relation table) {
+        return (long) pages(LargeValue.prefix(table.storage())) * PAGE_BYTES;
     }
 
     @Override

@@ -3,8 +3,10 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.row.EtcdRows;
 import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.row.RowCodec;
 import dev.mainstay.sql.row.RowFormat;
+import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.Oids;
@@ -102,6 +104,13 @@ public final class TableLayout {
         return codec;
     }
 
+    /// Decodes a row that a transaction has read. Its large values stay references.
+    @Nullable Object[] decode(byte[] key, byte[] value, int offset, Transaction transaction) {
+        @Nullable Object[] row = new @Nullable Object[codec.columns()];
+        codec.decodeAll(key, value, offset, row, LargeValues.chunks(transaction));
+        return row;
+    }
+
     public List<PgType> types() {
         return types;
     }
@@ -161,7 +170,13 @@ public final class TableLayout {
     /// Returns whether two versions of a row agree in all columns that a foreign key could refer
     /// to.
     boolean hasSameKeys(@Nullable Object[] before, @Nullable Object[] now) {
-        return !hasKeyColumn(column -> !ValueIdentity.isSame(before[column - 1], now[column - 1]));
+        return !hasKeyColumn(column -> !isSame(before[column - 1], now[column - 1]));
+    }
+
+    /// Returns whether a column has the same value in two versions of a row.
+    static boolean isSame(@Nullable Object before, @Nullable Object now) {
+        return (before instanceof LargeValue && before.equals(now))
+                || ValueIdentity.isSame(LargeValue.resolve(before), LargeValue.resolve(now));
     }
 
     /// Returns whether a foreign key could refer to one of these columns.

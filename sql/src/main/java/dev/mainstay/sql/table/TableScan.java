@@ -28,7 +28,7 @@ final class TableScan implements Rows {
         this.counts = counts;
         this.execution = execution;
         this.layout = layout;
-        shape = new ScanProjection(layout, plan.columns());
+        shape = new ScanProjection(layout, plan.columns(), plan.filter(), execution.transaction());
         filter = plan.filter() == null ? null : Evaluators.compile(plan.filter(), execution);
     }
 
@@ -43,7 +43,7 @@ final class TableScan implements Rows {
             read++;
             @Nullable Object[] row = shape.of(rows);
             if (filter == null || filter.isTrue(row, Evaluator.NO_ROW)) {
-                return row;
+                return shape.complete(row);
             }
         }
         return null;

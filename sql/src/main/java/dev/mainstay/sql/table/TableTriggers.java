@@ -46,7 +46,8 @@ final class TableTriggers {
     ///
     /// @param condition its WHEN clause, or null. It reads the old and the new row, each with the
     ///   whole row as an extra last column
-    private record EnabledTrigger(Trigger trigger, @Nullable Evaluator condition) {}
+    private record EnabledTrigger(
+            Trigger trigger, @Nullable Evaluator condition, TriggerColumns columns) {}
 
     /// The trigger state of one table that all steps of a statement share.
     ///
@@ -90,16 +91,19 @@ final class TableTriggers {
         calls = execution.env().triggers();
         for (var trigger : table.triggers()) {
             if (trigger.isEnabled(execution.env().isReplicaSession())) {
-                var condition = trigger.condition();
-                triggers.add(
-                        new EnabledTrigger(trigger, condition == null ? null : compile(condition)));
+                triggers.add(enable(trigger));
             }
         }
     }
 
-    private Evaluator compile(String condition) {
+    private EnabledTrigger enable(Trigger trigger) {
         var rules = execution.env().engine().tableRules();
-        return Evaluators.compile(rules.triggerCondition(table, condition), execution);
+        var text = trigger.condition();
+        var condition = text == null ? null : rules.triggerCondition(table, text);
+        return new EnabledTrigger(
+                trigger,
+                condition == null ? null : Evaluators.compile(condition, execution),
+                new TriggerColumns(table, trigger, condition, calls));
     }
 
     void setUpdated(List<Integer> columns) {
@@ -197,9 +201,10 @@ final class TableTriggers {
             if (!trigger.firesBeforeWrite() || !matches(trigger, event, true)) {
                 continue;
             }
-            var old = before == null ? null : ScanProjection.record(layout, before);
-            var fresh = now == null ? null : ScanProjection.record(layout, now);
-            if (!holds(enabled, before, old, now, fresh)) {
+            var old =
+                    before == null ? null : ScanProjection.record(layout, before, enabled.columns);
+            var fresh = now == null ? null : ScanProjection.record(layout, now, enabled.columns);
+            if (!holds(enabled, old, fresh)) {
                 continue;
             }
             var result = calls.call(table, trigger, event, old, fresh, null);
@@ -229,20 +234,16 @@ final class TableTriggers {
     }
 
     private static boolean holds(
-            EnabledTrigger enabled,
-            @Nullable Object @Nullable [] before,
-            @Nullable PgRecord old,
-            @Nullable Object @Nullable [] now,
-            @Nullable PgRecord fresh) {
+            EnabledTrigger enabled, @Nullable PgRecord old, @Nullable PgRecord fresh) {
         return enabled.condition == null
-                || enabled.condition.isTrue(withWhole(before, old), withWhole(now, fresh));
+                || enabled.condition.isTrue(withWhole(old), withWhole(fresh));
     }
 
-    private static @Nullable Object[] withWhole(
-            @Nullable Object @Nullable [] row, @Nullable PgRecord whole) {
-        if (row == null) {
+    private static @Nullable Object[] withWhole(@Nullable PgRecord whole) {
+        if (whole == null) {
             return Evaluator.NO_ROW;
         }
+        @Nullable Object[] row = whole.fields();
         @Nullable Object[] extended = Arrays.copyOf(row, row.length + 1);
         extended[row.length] = whole;
         return extended;
@@ -311,9 +312,10 @@ final class TableTriggers {
             if (trigger.isBefore() || !matches(trigger, event, true)) {
                 continue;
             }
-            var old = before == null ? null : ScanProjection.record(layout, before);
-            var fresh = now == null ? null : ScanProjection.record(layout, now);
-            if (holds(enabled, before, old, now, fresh)) {
+            var old =
+                    before == null ? null : ScanProjection.record(layout, before, enabled.columns);
+            var fresh = now == null ? null : ScanProjection.record(layout, now, enabled.columns);
+            if (holds(enabled, old, fresh)) {
                 execution.memory().reserve(ValueSize.of(old) + ValueSize.of(fresh));
                 checks.queueTrigger(
                         table,

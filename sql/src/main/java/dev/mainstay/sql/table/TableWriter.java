@@ -5,7 +5,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes rows of one table with their index entries. It enforces NOT NULL, CHECK and unique
 /// constraints, and reports each row to [ForeignKeyChecks] and the triggers. Rows are arrays
-/// indexed by attribute number − 1.
+/// indexed by attribute number − 1, and may hold references: see [LargeValues].
 final class TableWriter {
 
     private final TableLayout layout;
@@ -32,6 +31,7 @@ final class TableWriter {
     private final RowNumbers numbers;
     private final ForeignKeyChecks foreignKeys;
     private final DeferrableKeys deferrable;
+    private final LargeValueWriter largeValues;
 
     /// Null if the table has no triggers.
     final @Nullable TableTriggers triggers;
@@ -66,6 +66,7 @@ final class TableWriter {
         transaction = execution.transaction();
         violations = new ConstraintViolations(layout, execution);
         deferrable = new DeferrableKeys(layout, execution, foreignKeys);
+        largeValues = new LargeValueWriter(layout, transaction, numbers);
         triggers = foreignKeys.triggers(layout);
         primary =
                 layout.primary() == null
@@ -84,11 +85,11 @@ final class TableWriter {
         int count = 0;
         for (var column : new java.util.TreeMap<>(rules.generated()).entrySet()) {
             generatedColumns[count] = column.getKey();
-            generated[count++] = Evaluators.compile(column.getValue(), execution);
+            generated[count++] = LargeValues.compile(column.getValue(), execution);
         }
         addChecks(rules.checks(), execution);
         for (var check : rules.views()) {
-            var condition = Evaluators.compile(check.condition(), execution);
+            var condition = LargeValues.compile(check.condition(), execution);
             viewChecks.add(new ViewCheck(check.view(), condition));
         }
     }
@@ -98,7 +99,7 @@ final class TableWriter {
             for (var constraint : layout.table().constraints()) {
                 if (constraint.oid() == rule.getKey()) {
                     checks.add(
-                            new Check(constraint, Evaluators.compile(rule.getValue(), execution)));
+                            new Check(constraint, LargeValues.compile(rule.getValue(), execution)));
                 }
             }
         }
@@ -231,7 +232,7 @@ final class TableWriter {
             lockUniqueKey(primary.keys(), values, key);
             transaction.moves().inserted(key);
         }
-        transaction.put(key, layout.codec().encode(row));
+        transaction.put(key, largeValues.encodeNew(row));
         for (var builder : entries) {
             if (builder.covers(row)) {
                 add(builder, row, key);
@@ -393,9 +394,12 @@ final class TableWriter {
                 newKey = key;
             }
         }
-        transaction.put(newKey, layout.codec().encode(now));
+        @Nullable Object[] stored = largeValues.keepUnchanged(before, now);
+        transaction.put(newKey, largeValues.encode(stored));
         for (var builder : entries) {
-            replace(builder, key, before, newKey, now);
+            if (!Arrays.equals(key, newKey) || !builder.hasSameInputs(before, now)) {
+                replace(builder, key, before, newKey, now);
+            }
         }
         for (var index : invalid) {
             index.update(key, before, newKey, now);
@@ -407,6 +411,7 @@ final class TableWriter {
             triggers.wrote(newKey);
             triggers.queueAfterRow(TriggerEvent.UPDATE, before, now);
         }
+        largeValues.deleteUnused(before, stored);
     }
 
     private void replace(
@@ -465,5 +470,6 @@ final class TableWriter {
             triggers.wrote(key);
             triggers.queueAfterRow(TriggerEvent.DELETE, row, null);
         }
+        largeValues.deleteUnused(row, null);
     }
 }

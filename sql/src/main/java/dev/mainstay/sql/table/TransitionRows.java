@@ -38,7 +38,7 @@ final class TransitionRows implements TriggerCalls.TransitionTables {
 
     private void add(List<PgRecord> rows, @Nullable Object @Nullable [] row) {
         if (row != null) {
-            var record = ScanProjection.record(layout, row);
+            var record = ScanProjection.record(layout, row, _ -> true);
             execution.memory().reserve(ValueSize.of(record));
             rows.add(record);
         }

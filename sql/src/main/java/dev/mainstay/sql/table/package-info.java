@@ -5,13 +5,14 @@
 ///
 /// - Storage layout: [TableLayout], [TableLayouts], [IndexKeys], [EtcdKeys], [IndexEntryBuilder],
 ///   [RowNumbers].
+/// - Values outside their rows: [LargeValues], [LargeValueWriter].
 /// - Scans: [TableScan], [IndexScan], [IndexSeeks], [IndexRange], [ScanProjection].
 /// - Row locks: [LockedRows], [RowLock], [RecheckRun], [PrefetchedRows].
 /// - Writes: [ModifiedRows], [MergedRows], [ViewRows], [ConflictAction], and below them
 ///   [TableWriter].
 /// - Constraints: [ForeignKeyChecks], [ParentCheck], [ReferentialActions], [KeyConversion],
 ///   [DeferrableKeys], [ConstraintViolations], [CurrentTables].
-/// - Triggers: [TableTriggers], [TransitionRows].
+/// - Triggers: [TableTriggers], [TransitionRows], [TriggerColumns].
 /// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader].
 /// - For concurrent index builds: [InvalidIndex], [IndexValidation].
 /// - For monitoring: [TableCounts], [StoredSizes], [RowChangeTexts].

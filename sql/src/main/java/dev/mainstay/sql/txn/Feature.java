@@ -30,6 +30,9 @@ public enum Feature {
 
     /// Statistics name the storage that they describe, and record automatic runs of ANALYZE.
     AUTO_ANALYZE(3, "automatic ANALYZE"),
+
+    /// A value that is stored as chunks outside its row.
+    LARGE_VALUES(3, "a value of this size"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

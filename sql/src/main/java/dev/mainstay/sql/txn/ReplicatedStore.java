@@ -34,6 +34,11 @@ public interface ReplicatedStore {
     /// with 57P03 if they do not.
     default void awaitFormat() {}
 
+    /// Returns the size above which a row's largest values are stored outside the row.
+    default int rowBytesMax() {
+        return 8 << 10;
+    }
+
     /// Returns the control that pauses or delays local reads on a follower.
     ReplayControl replay();
 

@@ -93,6 +93,10 @@ public final class Transaction {
         savepoints = new Savepoints(buffer, privateRanges, deferred, moves, readSet, locks, tables);
     }
 
+    public ReplicatedStore store() {
+        return store;
+    }
+
     public Isolation isolation() {
         return isolation;
     }

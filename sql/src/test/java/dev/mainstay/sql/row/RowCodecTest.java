@@ -27,6 +27,19 @@ class RowCodecTest {
 
     private static final byte[] KEY = {};
 
+    private static final LargeValueSink INLINE =
+            new LargeValueSink() {
+                @Override
+                public int rowBytesMax() {
+                    return Integer.MAX_VALUE;
+                }
+
+                @Override
+                public LargeValue.Reference store(byte[] value) {
+                    throw new AssertionError("every row fits");
+                }
+            };
+
     private static Object value(int type, String text) {
         return Types.get(type).codec().parse(text, -1, Formats.DEFAULT);
     }
@@ -36,7 +49,7 @@ class RowCodecTest {
         var codec = new RowCodec(TYPES, NOTHING_MISSING);
         @Nullable Object[] row = {7, "né", null, value(Oids.NUMERIC, "1.50"), -1L};
 
-        var bytes = codec.encode(row);
+        var bytes = codec.encode(row, INLINE);
 
         assertThat(HexFormat.of().formatHex(bytes))
                 .isEqualTo(
@@ -50,10 +63,10 @@ class RowCodecTest {
                                 + "0c"
                                 + "000200000000000200011388");
         @Nullable Object[] read = new @Nullable Object[5];
-        codec.decodeAll(KEY, bytes, 0, read);
+        codec.decodeAll(KEY, bytes, 0, read, _ -> null);
         assertThat(read).containsExactly(row);
         for (int i = 0; i < row.length; i++) {
-            assertThat(codec.decode(KEY, bytes, 0, i)).isEqualTo(row[i]);
+            assertThat(codec.decode(KEY, bytes, 0, i, _ -> null)).isEqualTo(row[i]);
         }
     }
 
@@ -62,11 +75,11 @@ class RowCodecTest {
         var old = new RowCodec(TYPES.subList(0, 3), new @Nullable Object[3]);
         var now = new RowCodec(TYPES, new @Nullable Object[] {null, null, null, null, 42L});
 
-        var bytes = old.encode(new @Nullable Object[] {1, "a", true});
+        var bytes = old.encode(new @Nullable Object[] {1, "a", true}, INLINE);
 
-        assertThat(now.decode(KEY, bytes, 0, 1)).isEqualTo("a");
-        assertThat(now.decode(KEY, bytes, 0, 3)).isNull();
-        assertThat(now.decode(KEY, bytes, 0, 4)).isEqualTo(42L);
+        assertThat(now.decode(KEY, bytes, 0, 1, _ -> null)).isEqualTo("a");
+        assertThat(now.decode(KEY, bytes, 0, 3, _ -> null)).isNull();
+        assertThat(now.decode(KEY, bytes, 0, 4, _ -> null)).isEqualTo(42L);
     }
 
     @Test

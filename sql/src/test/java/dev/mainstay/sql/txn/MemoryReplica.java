@@ -48,6 +48,11 @@ public final class MemoryReplica implements ReplicatedStore {
 
     private volatile boolean isSilent;
 
+    /// `-DrowBytes=1` runs any test with nearly every value outside its row. Volatile: set by
+    /// tests.
+    private volatile int rowBytesMax =
+            Integer.getInteger("rowBytes", ReplicatedStore.super.rowBytesMax());
+
     /// Volatile: set by tests.
     private volatile int format = Feature.NEWEST_FORMAT;
 
@@ -106,6 +111,15 @@ public final class MemoryReplica implements ReplicatedStore {
     /// Sets the group's format as this node sees it, as during an upgrade.
     public void setFormat(int format) {
         this.format = format;
+    }
+
+    @Override
+    public int rowBytesMax() {
+        return rowBytesMax;
+    }
+
+    public void setRowBytesMax(int bytes) {
+        rowBytesMax = bytes;
     }
 
     @Override

@@ -18,14 +18,22 @@ final class SizeFunctions {
     private static final int DEFAULT_TABLESPACE = 1663;
     private static final int GLOBAL_TABLESPACE = 1664;
 
+    /// What a function counts. `TABLE` is the rows and their large values.
+    private enum Parts {
+        ROWS,
+        TABLE,
+        INDEXES,
+        ALL
+    }
+
     private SizeFunctions() {}
 
     static void register(Builtins builtins) {
-        builtins.one("#2325", (call, id) -> size(call, oid(id), true, false))
+        builtins.one("#2325", (call, id) -> size(call, oid(id), Parts.ROWS))
                 .two("pg_relation_size", (call, id, fork) -> fork(call, id, fork))
-                .one("pg_table_size", (call, id) -> size(call, oid(id), true, false))
-                .one("pg_indexes_size", (call, id) -> size(call, oid(id), false, true))
-                .one("pg_total_relation_size", (call, id) -> size(call, oid(id), true, true))
+                .one("pg_table_size", (call, id) -> size(call, oid(id), Parts.TABLE))
+                .one("pg_indexes_size", (call, id) -> size(call, oid(id), Parts.INDEXES))
+                .one("pg_total_relation_size", (call, id) -> size(call, oid(id), Parts.ALL))
                 .one("pg_database_size_name", SizeFunctions::database)
                 .one(
                         "pg_database_size_oid",
@@ -38,34 +46,36 @@ final class SizeFunctions {
 
     private static @Nullable Object fork(
             CallSite call, @Nullable Object id, @Nullable Object fork) {
-        return "main".equals(fork) ? size(call, oid(id), true, false) : 0L;
+        return "main".equals(fork) ? size(call, oid(id), Parts.ROWS) : 0L;
     }
 
-    private static @Nullable Object size(
-            CallSite call, int oid, boolean withRows, boolean withIndexes) {
+    private static @Nullable Object size(CallSite call, int oid, Parts parts) {
         var catalog = call.env().catalog();
         var sizes = call.env().engine().sizes();
         var table = catalog.tableOfIndex(oid);
         var index = table == null ? null : table.index(oid);
         if (table != null && index != null) {
-            return withRows ? sizes.size(table, index).bytes() : 0L;
+            return parts != Parts.INDEXES ? sizes.size(table, index).bytes() : 0L;
         }
         var relation = catalog.relation(oid);
         if (relation == null) {
             return null;
         }
-        return size(sizes, relation, withRows, withIndexes);
+        return size(sizes, relation, parts);
     }
 
-    private static long size(
-            TableSizes sizes, Relation relation, boolean withRows, boolean withIndexes) {
+    private static long size(TableSizes sizes, Relation relation, Parts parts) {
         if (relation.storage() == 0 || relation.kind() == RelationKind.SEQUENCE) {
             return 0;
         }
-        long bytes = withRows ? sizes.size(relation).bytes() : 0;
+        long bytes = parts != Parts.INDEXES ? sizes.size(relation).bytes() : 0;
+        bytes += parts == Parts.TABLE || parts == Parts.ALL ? sizes.largeValueBytes(relation) : 0;
         for (var index : relation.indexes()) {
             // The primary index holds the rows, which count as the table's.
-            bytes += withIndexes && !index.holdsRows() ? sizes.size(relation, index).bytes() : 0;
+            bytes +=
+                    (parts == Parts.INDEXES || parts == Parts.ALL) && !index.holdsRows()
+                            ? sizes.size(relation, index).bytes()
+                            : 0;
         }
         return bytes;
     }
@@ -102,7 +112,7 @@ final class SizeFunctions {
         var sizes = call.env().engine().sizes();
         long bytes = sizes.catalogBytes();
         for (var relation : call.env().catalog().relations()) {
-            bytes += size(sizes, relation, true, true);
+            bytes += size(sizes, relation, Parts.ALL);
         }
         return bytes;
     }

@@ -1,0 +1,112 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.row.LargeValue;
+import dev.mainstay.sql.row.LargeValueSink;
+import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.type.ValueIdentity;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Encodes the rows of one table, and writes and deletes the chunks of their [LargeValue]s.
+/// PostgreSQL's counterpart is `heaptoast.c`. Belongs to one statement's thread.
+final class LargeValueWriter implements LargeValueSink {
+
+    /// A chunk is this many times as large as a row may be.
+    private static final int ROWS_OF_CHUNK = 8;
+
+    private final TableLayout layout;
+    private final Transaction transaction;
+    private final RowNumbers numbers;
+    private final int rowBytesMax;
+
+    LargeValueWriter(TableLayout layout, Transaction transaction, RowNumbers numbers) {
+        this.layout = layout;
+        this.transaction = transaction;
+        this.numbers = numbers;
+        var store = transaction.store();
+        rowBytesMax = store.allows(Feature.LARGE_VALUES) ? store.rowBytesMax() : Integer.MAX_VALUE;
+    }
+
+    /// Encodes a new row. Its references belong to another row, as in a table rewrite, so their
+    /// values are copied.
+    byte[] encodeNew(@Nullable Object[] row) {
+        return encode(LargeValue.resolve(row, _ -> true));
+    }
+
+    /// Encodes a row that [#keepUnchanged] has returned.
+    byte[] encode(@Nullable Object[] row) {
+        return layout.codec().encode(row, this);
+    }
+
+    /// Returns the next version of a row, with the old references for all unchanged large values.
+    @Nullable Object[] keepUnchanged(@Nullable Object[] before, @Nullable Object[] now) {
+        if (!LargeValue.isAmong(before)) {
+            return now;
+        }
+        @Nullable Object[] row = now.clone();
+        for (int i = 0; i < before.length; i++) {
+            if (before[i] instanceof LargeValue old) {
+                var column = layout.table().column(i + 1);
+                row[i] = column.isDropped() ? null : isSame(column, old, now[i]) ? old : now[i];
+            }
+        }
+        return row;
+    }
+
+    /// Reads the old value only for a generated column, which each UPDATE computes again.
+    private static boolean isSame(Relation.Column column, LargeValue old, @Nullable Object now) {
+        return (old.isRead() || column.isGenerated()) && ValueIdentity.isSame(old.value(), now);
+    }
+
+    /// Deletes the large values that a row has given up. Call it last: afterwards, a value that the
+    /// running command has written cannot be read.
+    ///
+    /// @param now what [#keepUnchanged] has returned, or null if the row was deleted
+    void deleteUnused(@Nullable Object[] before, @Nullable Object @Nullable [] now) {
+        for (int i = 0; i < before.length; i++) {
+            if (before[i] instanceof LargeValue old && (now == null || !old.equals(now[i]))) {
+                var reference = old.reference();
+                for (int chunk = 0; chunk < reference.count(); chunk++) {
+                    Interrupts.check();
+                    transaction.delete(reference.key(chunk));
+                }
+            }
+        }
+    }
+
+    @Override
+    public int rowBytesMax() {
+        return rowBytesMax;
+    }
+
+    @Override
+    public LargeValue.Reference store(byte[] value) {
+        if (value.length > LargeValue.BYTES_MAX) {
+            throw new SqlException(
+                            SqlState.PROGRAM_LIMIT_EXCEEDED,
+                            "value is too big: size %d, maximum size %d"
+                                    .formatted(value.length, LargeValue.BYTES_MAX))
+                    .withDetail("One value in a table may take 256 MB.");
+        }
+        int size = ROWS_OF_CHUNK * rowBytesMax;
+        var reference =
+                new LargeValue.Reference(
+                        layout.table().storage(),
+                        numbers.nextLargeValue(),
+                        value.length,
+                        Math.ceilDiv(value.length, size));
+        for (int chunk = 0; chunk < reference.count(); chunk++) {
+            Interrupts.check();
+            int from = chunk * size;
+            transaction.put(
+                    reference.key(chunk),
+                    Arrays.copyOfRange(value, from, Math.min(from + size, value.length)));
+        }
+        return reference;
+    }
+}

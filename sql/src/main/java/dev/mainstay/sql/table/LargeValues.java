@@ -1,0 +1,70 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.row.LargeValue;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads [LargeValue]s for statements. A row that is locked, rewritten or indexed keeps these
+/// references in place of its values, so an expression over such a row must be compiled by
+/// [#compile]. Scans return only values.
+final class LargeValues {
+
+    private LargeValues() {}
+
+    /// Returns the chunks of any row that a transaction has read.
+    static LargeValue.Chunks chunks(Transaction transaction) {
+        return key -> chunk(transaction, key);
+    }
+
+    private static @Nullable ByteBuffer chunk(Transaction transaction, byte[] key) {
+        var chunk = transaction.getNewest(key);
+        chunk = chunk == null ? transaction.get(key) : chunk;
+        if (chunk != null) {
+            var value = chunk.value();
+            return ByteBuffer.wrap(value, chunk.offset(), value.length - chunk.offset());
+        }
+        // The row is newer than the snapshot, and has been changed again since it was read.
+        try (var view = transaction.store().open()) {
+            var version = view.history().firstWrittenAfter(Key.wrap(key), 0);
+            return version == null ? null : ByteBuffer.wrap(version.value());
+        }
+    }
+
+    /// Compiles an expression whose first input is a table's row with references. The expression
+    /// reads only the large values that it uses.
+    static Evaluator compile(Expr expression, Execution execution) {
+        if (expression instanceof Expr.Slot slot && slot.input() == 0) {
+            return (row, _) -> LargeValue.resolve(row[slot.column()]);
+        }
+        var evaluator = Evaluators.compile(expression, execution);
+        return (row, other) ->
+                evaluator.value(
+                        LargeValue.resolve(row, column -> uses(expression, 0, column)), other);
+    }
+
+    static Evaluator[] compile(List<Expr> expressions, Execution execution) {
+        var evaluators = new Evaluator[expressions.size()];
+        for (int i = 0; i < evaluators.length; i++) {
+            evaluators[i] = compile(expressions.get(i), execution);
+        }
+        return evaluators;
+    }
+
+    /// Returns whether an expression reads a column of one of its inputs.
+    static boolean uses(Expr expression, int input, int column) {
+        return ExprTree.contains(
+                expression,
+                part ->
+                        part instanceof Expr.Slot slot
+                                && slot.input() == input
+                                && slot.column() == column);
+    }
+}
