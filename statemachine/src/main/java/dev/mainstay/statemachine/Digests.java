@@ -1,12 +1,14 @@
 package dev.mainstay.statemachine;
 
 import dev.mainstay.statemachine.mvcc.Hash64;
+import dev.mainstay.statemachine.mvcc.IntentRows;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.SnapshotView;
 import dev.mainstay.statemachine.mvcc.StateMetadata;
+import dev.mainstay.statemachine.mvcc.StateReader;
 
 /// Builds a [Digest], either from the running sums that every batch stores or by scanning the
 /// state.
@@ -30,17 +32,19 @@ final class Digests {
     static Digest recompute(SnapshotView view) {
         // [KV keys, all else]
         var sums = new long[2];
-        view.scan(
-                ALL,
-                view.position().revision(),
-                false,
-                (key, version) -> {
-                    // Ingested rows may be visible a moment before the batch of their revision.
-                    if (version.modRevision() <= view.position().revision()) {
-                        sums[Keyspace.isKv(key) ? 0 : 1] += Hash64.of(key, version);
-                    }
-                    return true;
-                });
+        sums[1] = IntentRows.sum(view.storedRows());
+        new StateReader(view.storedRows())
+                .scan(
+                        ALL,
+                        false,
+                        (key, version) -> {
+                            // Ingested rows may be visible a moment before the batch of their
+                            // revision.
+                            if (version.modRevision() <= view.position().revision()) {
+                                sums[Keyspace.isKv(key) ? 0 : 1] += Hash64.of(key, version);
+                            }
+                            return true;
+                        });
         for (var lease : view.leases()) {
             sums[1] += Hash64.ofLease(lease.id(), lease.ttlSeconds());
         }

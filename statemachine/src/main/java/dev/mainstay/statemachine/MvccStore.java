@@ -9,6 +9,8 @@ import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.mvcc.DefinitionCache;
 import dev.mainstay.statemachine.mvcc.Garbage;
+import dev.mainstay.statemachine.mvcc.IntentRows;
+import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -62,6 +64,11 @@ public final class MvccStore implements Store {
     private final AtomicReference<@Nullable CachedSnapshot> cachedSnapshot =
             new AtomicReference<>();
 
+    /// Whether `current` may lack writes of committed transactions, so that SQL keys must be read
+    /// through a view. The apply thread sets it before it writes such a state. So whatever a reader
+    /// finds in `current` after seeing false was the newest record at some time during its read.
+    private volatile boolean hasUnfolded;
+
     /// Set by [#close], and read by the threads that open snapshots.
     private volatile boolean isClosed;
 
@@ -89,6 +96,7 @@ public final class MvccStore implements Store {
         batch = bytes.newBatch();
         metadata = newest.metadata();
         durable = metadata.position();
+        hasUnfolded = !metadata.large().committed().isEmpty();
     }
 
     /// Opens the state stored in `bytes` and takes ownership of `bytes`. The `feed` continues from
@@ -195,6 +203,11 @@ public final class MvccStore implements Store {
 
     @Override
     public byte @Nullable [] record(byte[] key) {
+        if (hasUnfolded) {
+            try (var view = openSnapshotView()) {
+                return view.record(key);
+            }
+        }
         if (!Keyspace.isDefinition(key)) {
             return bytes.get(ColumnFamily.CURRENT, key);
         }
@@ -206,7 +219,7 @@ public final class MvccStore implements Store {
             return known.length == 0 ? null : known;
         }
         var read = bytes.get(ColumnFamily.CURRENT, key);
-        if (isSame && writeSequence == before) {
+        if (isSame && !hasUnfolded && writeSequence == before) {
             cache.put(Key.copyOf(key), read);
         }
         return read;
@@ -215,7 +228,13 @@ public final class MvccStore implements Store {
     @Override
     public boolean hasExistedSince(byte[] key, long revision) {
         var stored = Key.wrap(key);
-        if (newest.hasExistedSince(stored, revision)) {
+        if (hasUnfolded) {
+            try (var view = openSnapshotView()) {
+                if (view.reader().hasExistedSince(stored, revision)) {
+                    return true;
+                }
+            }
+        } else if (newest.hasExistedSince(stored, revision)) {
             return true;
         }
         // Read the floors last: a floor rises before anything below it is deleted.
@@ -225,7 +244,15 @@ public final class MvccStore implements Store {
 
     @Override
     public long sizeOf(byte[] from, byte[] to) {
-        return bytes.sizeOf(ColumnFamily.CURRENT, from, to);
+        long size = bytes.sizeOf(ColumnFamily.CURRENT, from, to);
+        for (var set : metadata.large().committed()) {
+            size =
+                    Math.max(
+                            size,
+                            IntentRows.sizeOf(
+                                    bytes, set, new KeyRange(Key.wrap(from), Key.wrap(to))));
+        }
+        return size;
     }
 
     @Override
@@ -257,7 +284,7 @@ public final class MvccStore implements Store {
             long before = writeSequence;
             var version = newest.get(key);
             var revision = metadata.position().revision();
-            if ((before & 1) == 0 && writeSequence == before) {
+            if ((before & 1) == 0 && !mayBeUnfolded(key) && writeSequence == before) {
                 return new PointRead(revision, version);
             }
         }
@@ -275,7 +302,7 @@ public final class MvccStore implements Store {
             if (row == null) {
                 return null;
             }
-            if ((before & 1) == 0 && writeSequence == before) {
+            if ((before & 1) == 0 && !mayBeUnfolded(key) && writeSequence == before) {
                 return new PointRead(revision, version(key, row));
             }
         }
@@ -290,6 +317,10 @@ public final class MvccStore implements Store {
     @Override
     public @Nullable List<Key> leaseKeysFromMemory(long lease, long bytesMax) {
         return newest.leaseKeysInMemory(lease, bytesMax);
+    }
+
+    private boolean mayBeUnfolded(Key key) {
+        return hasUnfolded && Keyspace.isSql(key.bytes());
     }
 
     private static @Nullable Version version(Key key, Peeked row) {
@@ -352,21 +383,11 @@ public final class MvccStore implements Store {
 
     @Override
     public Map<String, Long> gauges() {
-        var now = metadata;
         var gauges = new TreeMap<>(bytes.gauges());
-        gauges.put("applied_index", now.position().index());
-        gauges.put("revision", now.position().revision());
-        gauges.put("lsn", now.position().lsn());
+        gauges.putAll(metadata.gauges());
         gauges.put("durable_index", durable.index());
         gauges.put("history_bytes", historyBytes());
-        gauges.put("history_floor", now.floors().history());
-        gauges.put("kv_floor", now.floors().kv());
-        gauges.put("outcome_floor", now.floors().outcome());
-        gauges.put("recent_bound", now.recentBound());
         gauges.put("recent_keys", (long) transition.recentKeys());
-        gauges.put("collected_kv_revision", now.cursors().kv());
-        gauges.put("collected_revision", now.cursors().others());
-        gauges.put("collected_outcome_revision", now.cursors().outcomes());
         gauges.put("feed_bytes", feed.memoryBytes());
         return gauges;
     }
@@ -374,6 +395,11 @@ public final class MvccStore implements Store {
     @Override
     public long recentBound() {
         return metadata.recentBound();
+    }
+
+    @Override
+    public List<IntentSet> intentSets() {
+        return metadata.large().sets();
     }
 
     @Override
@@ -412,8 +438,13 @@ public final class MvccStore implements Store {
     private void write(StateMetadata after, boolean changesDefinitions) {
         long sequence = writeSequence | 1;
         writeSequence = sequence;
+        boolean leavesUnfolded = !after.large().committed().isEmpty();
+        if (leavesUnfolded) {
+            hasUnfolded = true;
+        }
         bytes.write(batch);
         metadata = after;
+        hasUnfolded = leavesUnfolded;
         if (changesDefinitions) {
             definitions = new DefinitionCache();
         }

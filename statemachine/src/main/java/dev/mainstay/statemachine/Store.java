@@ -3,6 +3,7 @@ package dev.mainstay.statemachine;
 import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Position;
@@ -125,6 +126,11 @@ public interface Store extends AutoCloseable {
     /// Returns the highest revision to which the history floor of non-KV keys may rise now. Commits
     /// are validated against the changes after it.
     long recentBound();
+
+    /// Returns the large transactions that have intents, committed or not.
+    default List<IntentSet> intentSets() {
+        return List.of();
+    }
 
     /// Estimates the bytes of the old versions that are still readable.
     long historyBytes();

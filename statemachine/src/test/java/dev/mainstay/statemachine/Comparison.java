@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.feed.CompactedException;
+import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.Version;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,6 +24,9 @@ final class Comparison {
 
     private static final KeyRange ALL = new KeyRange(Key.copyOf(), null);
     private static final KeyRange ALL_KV = new KeyRange(Key.copyOf(Keyspace.KV), Keyspace.kvEnd());
+
+    private static final KeyRange SOME_SQL =
+            new KeyRange(RandomIntents.KEYS.get(3), RandomIntents.KEYS.getLast());
 
     private Comparison() {}
 
@@ -38,6 +45,54 @@ final class Comparison {
             }
             compareLeases(view, model);
         }
+        compareSql(store, model, 20);
+    }
+
+    /// Compares SQL's keys in the newest `revisions` states, through every way of reading them.
+    static void compareSql(Store store, Model model, int revisions) {
+        assertThat(store.intentSets()).hasSize(model.large.sets());
+        try (var view = store.openReadView()) {
+            long oldest = Math.max(Math.max(1, view.historyFloor()), model.revision() - revisions);
+            for (long r = oldest; r <= model.revision(); r++) {
+                var state = model.states.get((int) r);
+                compareStates(view, r, SOME_SQL, ModelTxn.within(state, SOME_SQL));
+            }
+            for (var key : RandomIntents.KEYS) {
+                compareKey(store, view, model, key, oldest);
+            }
+            model.large
+                    .changes
+                    .tailMap(oldest, false)
+                    .forEach((revision, expected) ->
+                            assertThat(intentChanges(view, revision)).isEqualTo(expected));
+        }
+    }
+
+    private static void compareKey(Store store, ReadView view, Model model, Key key, long oldest) {
+        var now = model.now.get(key);
+        assertThat(Text.of(store.get(key).version())).isEqualTo(Text.of(now));
+        assertThat(store.record(key.bytes()))
+                .isEqualTo(now == null ? null : VersionRecords.record(key, now));
+        Version next = null;
+        boolean hasExisted = true;
+        for (long r = model.revision(); r >= oldest; r--) {
+            var then = model.states.get((int) r).get(key);
+            hasExisted &= then != null;
+            assertThat(Text.of(view.get(key, r))).as("%s at %d", key, r).isEqualTo(Text.of(then));
+            assertThat(Text.of(view.history().firstWrittenAfter(key, r))).isEqualTo(Text.of(next));
+            assertThat(store.hasExistedSince(key.bytes(), r)).isEqualTo(hasExisted);
+            next = then != null && then.modRevision() == r ? then : next;
+        }
+    }
+
+    private static List<KeyChange> intentChanges(ReadView view, long revision) {
+        var all = new ArrayList<KeyChange>();
+        var some = view.history().intentChanges(revision, Key.copyOf());
+        while (!some.isEmpty()) {
+            all.add(some.getFirst());
+            some = view.history().intentChanges(revision, all.getLast().key().successor());
+        }
+        return all;
     }
 
     private static void compareStates(

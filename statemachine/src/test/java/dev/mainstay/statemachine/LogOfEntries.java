@@ -1,5 +1,6 @@
 package dev.mainstay.statemachine;
 
+import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.CommandResult;
 import java.nio.ByteBuffer;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// A random log, what the model says to each of its entries, and what digest the first store that
@@ -36,16 +38,23 @@ final class LogOfEntries {
     /// One more entry; each of its commands follows from its author's choices.
     void append(List<Choices> authors) {
         var entry = new ArrayList<ByteBuffer>();
-        var expected = new ArrayList<CommandResult>();
+        var expected = new TreeMap<Integer, CommandResult>();
+        var last = new TreeMap<Integer, Command>();
         for (var choices : authors) {
-            var command = commands.next(choices, model.revision());
+            var command = commands.next(choices, model);
             var bytes = CommandCodec.encode(command);
+            if (ModelIntents.isLast(command)) {
+                last.put(entry.size(), command);
+            } else {
+                expected.put(entry.size(), model.apply(command, bytes.length, TestGroup.TERM));
+            }
             entry.add(ByteBuffer.wrap(bytes).asReadOnlyBuffer());
-            expected.add(model.apply(command, bytes.length, TestGroup.TERM));
         }
+        last.forEach((i, command) ->
+                expected.put(i, model.apply(command, entry.get(i).remaining(), TestGroup.TERM)));
         model.endEntry();
         entries.add(entry);
-        results.add(expected);
+        results.add(List.copyOf(expected.values()));
     }
 
     int size() {

@@ -2,9 +2,12 @@ package dev.mainstay.statemachine;
 
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Commit;
+import dev.mainstay.statemachine.command.Command.CommitIntents;
 import dev.mainstay.statemachine.command.Command.Compact;
+import dev.mainstay.statemachine.command.Command.DiscardIntents;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.ExpireLease;
+import dev.mainstay.statemachine.command.Command.FoldIntents;
 import dev.mainstay.statemachine.command.Command.GrantLease;
 import dev.mainstay.statemachine.command.Command.Ingest;
 import dev.mainstay.statemachine.command.Command.KvTxn;
@@ -15,6 +18,7 @@ import dev.mainstay.statemachine.command.Command.RaiseHistoryFloor;
 import dev.mainstay.statemachine.command.Command.RaiseOutcomeFloor;
 import dev.mainstay.statemachine.command.Command.RevokeLease;
 import dev.mainstay.statemachine.command.Command.Stage;
+import dev.mainstay.statemachine.command.Command.StageIntents;
 import dev.mainstay.statemachine.command.Command.Unstage;
 import dev.mainstay.statemachine.command.Command.VoidTxn;
 import dev.mainstay.statemachine.command.Command.Write;
@@ -55,12 +59,14 @@ final class Model {
     /// Ingested rows count as changes only for the later commands of their own entry.
     private final Map<Key, Long> loadedInEntry = new HashMap<>();
 
+    final ModelIntents large = new ModelIntents(this);
     long historyFloor;
     long kvFloor;
     private long outcomeFloor;
     private long recentBound;
-    private long lsn;
+    long lsn;
     private int incarnations;
+    private boolean isEntryFull;
 
     Model() {
         states.add(new TreeMap<>());
@@ -74,7 +80,9 @@ final class Model {
     CommandResult apply(Command command, int bytes, long term) {
         long before = lsn;
         lsn += command instanceof Ingest ingest ? bytes - ingest.rows().bytes() : bytes;
+        lsn -= command instanceof StageIntents ? bytes : 0;
         var result = decide(command, term);
+        isEntryFull |= ModelIntents.isLast(command);
         for (long m = (before >> 20) + 1L; m <= lsn >> 20; m++) {
             megabytes.put(m, revision());
             recentBound = megabytes.getOrDefault(m - 64, recentBound);
@@ -85,6 +93,7 @@ final class Model {
     /// Outcomes are as old as their entry.
     void endEntry() {
         loadedInEntry.clear();
+        isEntryFull = false;
         outcomes.keySet().forEach(id -> ages.putIfAbsent(id, revision()));
     }
 
@@ -96,6 +105,9 @@ final class Model {
         var known = outcomes.get(id);
         if (known != null && ages.getOrDefault(id, Long.MAX_VALUE) >= outcomeFloor) {
             return new CommandResult(id, known, true, List.of());
+        }
+        if (isEntryFull) {
+            return new CommandResult(id, new Verdict.Postponed(revision()), false, List.of());
         }
         var answers = new ArrayList<KvAnswer>();
         var verdict = carryOut(command, term, answers);
@@ -120,7 +132,7 @@ final class Model {
             case ExpireLease expire ->
                     expire.term() == term ? end(expire.lease()) : failed(Failure.WRONG_TERM);
             case RaiseHistoryFloor raise -> {
-                long floor = Math.min(raise.revision(), Math.min(recentBound, revision()));
+                long floor = Math.min(raise.revision(), Math.min(recentBound, large.foldedUntil()));
                 historyFloor = Math.max(historyFloor, floor);
                 kvFloor = Math.max(kvFloor, Math.min(raise.revision(), revision()));
                 yield done();
@@ -142,6 +154,10 @@ final class Model {
             case PutSetting put -> setting(put);
             case VoidTxn _ -> new Verdict.Voided(revision());
             case NodeStart _ -> new Verdict.Started(++incarnations, revision());
+            case StageIntents part -> large.stage(part);
+            case CommitIntents commit -> large.commit(commit, term);
+            case FoldIntents fold -> large.fold(fold.keys());
+            case DiscardIntents discard -> large.discard(discard.txn());
             case Stage _, Unstage _, Purge _ -> done();
         };
     }
@@ -181,8 +197,8 @@ final class Model {
         return done();
     }
 
-    private Verdict commit(Commit commit) {
-        for (var expect : commit.expects()) {
+    @Nullable Verdict check(List<Expect> expects) {
+        for (var expect : expects) {
             var version = now.get(expect.key());
             boolean holds =
                     switch (expect) {
@@ -196,6 +212,15 @@ final class Model {
                 return new Verdict.Conflict(expect.key(), changedAt);
             }
         }
+        return null;
+    }
+
+    /// Returns the verdict of a commit that fails, else null.
+    @Nullable Verdict validate(Commit commit) {
+        var conflict = check(commit.expects());
+        if (conflict != null) {
+            return conflict;
+        }
         for (var range : commit.ranges()) {
             if (commit.readAt() < recentBound) {
                 return new Verdict.Conflict(range.from(), recentBound);
@@ -206,16 +231,29 @@ final class Model {
                 return new Verdict.Conflict(first.getKey(), first.getValue());
             }
         }
-        if (commit.writes().stream().map(Write::key).distinct().count() < commit.writes().size()) {
-            return failed(Failure.DUPLICATE_KEY);
+        conflict = large.check(commit.ranges(), commit.readAt());
+        long keys = commit.writes().stream().map(Write::key).distinct().count();
+        return conflict == null && keys < commit.writes().size()
+                ? failed(Failure.DUPLICATE_KEY)
+                : conflict;
+    }
+
+    private Verdict commit(Commit commit) {
+        var refusal = validate(commit);
+        if (refusal != null) {
+            return refusal;
         }
-        for (var write : commit.writes()) {
+        write(commit.writes());
+        return finish(true);
+    }
+
+    void write(List<Write> writes) {
+        for (var write : writes) {
             switch (write) {
                 case Write.Put(var key, var value) -> put(key, value, 0);
                 case Write.Delete(var key) -> delete(key);
             }
         }
-        return finish(true);
     }
 
     private NavigableMap<Key, Long> lastChanges(KeyRange range, long after) {
@@ -253,6 +291,7 @@ final class Model {
     @Nullable Version put(Key key, byte[] value, long lease) {
         var old = now.get(key);
         long next = revision() + 1;
+        large.changed(key, false);
         var version =
                 Keyspace.isSql(key.bytes())
                         ? Version.ofSql(next, value)
@@ -270,6 +309,7 @@ final class Model {
     @Nullable Version delete(Key key) {
         var old = now.remove(key);
         if (old != null) {
+            large.changed(key, true);
             changes.add(new Change(key, null, old));
         }
         return old;
@@ -279,6 +319,10 @@ final class Model {
         if (changes.isEmpty()) {
             return new Verdict.Done(revision(), branch);
         }
+        return nextRevision(branch);
+    }
+
+    Verdict nextRevision(boolean branch) {
         states.add(new TreeMap<>(now));
         feed.add(new RevisionChanges(revision(), changes));
         changes = new ArrayList<>();
@@ -289,7 +333,7 @@ final class Model {
         return new Verdict.Failed(failure, revision());
     }
 
-    private Verdict done() {
+    Verdict done() {
         return new Verdict.Done(revision(), true);
     }
 }

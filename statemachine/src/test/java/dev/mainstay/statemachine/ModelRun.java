@@ -55,6 +55,9 @@ final class ModelRun {
             case Step.Entry(var authors) -> {
                 log.append(authors.stream().map(Choices::of).toList());
                 replay(Integer.MAX_VALUE);
+                if (log.size() % 16 == 0) {
+                    Comparison.compareSql(store, log.model, 2);
+                }
             }
             case Step.Crash(int replayed) -> {
                 medium.crash();

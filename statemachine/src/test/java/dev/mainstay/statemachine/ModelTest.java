@@ -42,7 +42,7 @@ class ModelTest {
     void aStore_doesWhatTheModelDoes_whenTheRecentBoundMoves(
             @ForAll("steps") List<Step> steps, @ForAll("shape") int shape)
             throws IOException, CompactedException {
-        var log = runInMemory(steps, shape, 5 << 20);
+        var log = runInMemory(steps, shape, 8 << 20);
 
         Statistics.collect(log.model.historyFloor > 0);
         Statistics.coverage(times -> times.check(true).count(n -> n > 1));

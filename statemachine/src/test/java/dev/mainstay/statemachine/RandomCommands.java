@@ -50,27 +50,27 @@ final class RandomCommands {
         this.settingBytes = settingBytes;
     }
 
-    /// A command from somebody who has seen at most `newestRevision`.
-    Command next(Choices taken, long newestRevision) {
+    /// A command from somebody who has seen at most the model's state.
+    Command next(Choices taken, Model model) {
         choices = taken;
-        revision = newestRevision;
+        revision = model.revision();
         if (!sent.isEmpty() && choices.upTo(10) == 0) {
             var again = sent.get(Math.max(0, sent.size() - 1 - choices.upTo(40)));
             return switch (choices.upTo(8)) {
                 case 0, 1 -> new VoidTxn(again.id(), again.since());
                 // Nobody should: another command under a used id.
-                case 2 -> fresh(again.id());
+                case 2 -> fresh(again.id(), model);
                 default -> again;
             };
         }
-        var command = fresh(id());
+        var command = fresh(id(), model);
         sent.add(command);
         return command;
     }
 
-    private Command fresh(TxnId id) {
+    private Command fresh(TxnId id, Model model) {
         long since = Math.max(1, revision - choices.upTo(4));
-        return switch (choices.upTo(22)) {
+        return switch (choices.upTo(34)) {
             case 0 -> new GrantLease(id, since, lease(), 1 + choices.upTo(100));
             case 1 -> new RevokeLease(id, since, lease());
             case 2 -> new ExpireLease(id, since, TestGroup.TERM - choices.upTo(2), lease());
@@ -86,6 +86,8 @@ final class RandomCommands {
                     choices.upTo(3) == 0 ? new NodeStart(id, since, "n1") : new VoidTxn(id, since);
             case 6, 7, 8, 9 -> commit(id, since);
             case 20, 21 -> ingest(id, since);
+            case 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33 ->
+                    new RandomIntents(model, choices).next(id, since);
             default ->
                     new KvTxn(
                             id,

@@ -6,6 +6,7 @@ import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.KvOp;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.util.List;
+import java.util.Objects;
 
 /// Classifies commands by their effect on disk space. Commands that grow the state are refused
 /// while the disk is nearly full, as under etcd's NOSPACE alarm.
@@ -42,6 +43,16 @@ public final class CommandFootprints {
                     Footprint.FREES;
             case Command.Commit commit -> of(adds(commit.writes()));
             case Command.Stage part -> of(adds(part.writes()));
+            case Command.StageIntents part ->
+                    of(
+                            adds(
+                                    part.intents().stream()
+                                            .map(Command.Intent::write)
+                                            .filter(Objects::nonNull)
+                                            .toList()));
+            case Command.CommitIntents large -> of(adds(large.commit().writes()));
+            // Like a delete, a fold copies old versions to the history before it frees anything.
+            case Command.FoldIntents _ -> Footprint.DELETES;
             case Command.GrantLease _, Command.Ingest _ -> Footprint.GROWS;
             case Command.RevokeLease _, Command.ExpireLease _ -> Footprint.DELETES;
             case Command.RaiseHistoryFloor _,
@@ -51,6 +62,7 @@ public final class CommandFootprints {
                     Command.VoidTxn _,
                     Command.NodeStart _,
                     Command.Unstage _,
+                    Command.DiscardIntents _,
                     Command.Purge _ ->
                     Footprint.FREES;
         };

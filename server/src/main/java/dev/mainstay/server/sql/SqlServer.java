@@ -276,6 +276,7 @@ public final class SqlServer implements AutoCloseable {
         cluster.samplePosition();
         digestCheck.runUpkeep();
         asyncCommits.runUpkeep();
+        database.store().runUpkeep();
         superviseSessions();
         if (database.store().isStandby() || !formats.allows(Feature.SQL)) {
             return;

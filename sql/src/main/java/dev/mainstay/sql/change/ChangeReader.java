@@ -8,6 +8,8 @@ import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.ChangeHistory.Request;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
+import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
+import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -45,6 +47,12 @@ final class ChangeReader implements Iterator<@Nullable Object> {
 
     /// The number of keys already processed in the next transaction.
     private long seen;
+
+    /// The key from which the intents of the next transaction are still to be processed.
+    private Key nextIntent = Key.copyOf();
+
+    /// The bytes that are left of the current batch.
+    private long room;
 
     /// The next transaction, once some of its keys have been processed.
     private @Nullable TransactionRows open;
@@ -145,7 +153,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         }
         try (var view = tables.database.store().open()) {
             checkKept(view);
-            long room = PIECE_BYTES;
+            room = PIECE_BYTES;
             ChangeSet last = null;
             long place = 0;
             try (var changes = view.history().after(done)) {
@@ -167,13 +175,13 @@ final class ChangeReader implements Iterator<@Nullable Object> {
                         if (place++ < seen) {
                             continue;
                         }
-                        boolean isWhole = rows.take(view, part, touched, room);
-                        room -= rows.takeBytes();
-                        room -= KEY_BYTES;
-                        seen += isWhole ? 1 : 0;
-                        if (!isWhole || room <= 0) {
+                        if (!take(rows, view, part, touched)) {
                             return false;
                         }
+                        seen++;
+                    }
+                    if (part.hasIntents() && !takeIntents(rows, view, part)) {
+                        return false;
                     }
                 }
             }
@@ -185,7 +193,33 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         }
     }
 
+    /// Emits the rows for one key. Returns false if the batch is full before the key is finished.
+    private boolean take(TransactionRows rows, ReadView view, ChangeSet part, KeyChange touched) {
+        boolean isWhole = room > 0 && rows.take(view, part, touched, room);
+        room -= rows.takeBytes() + KEY_BYTES;
+        return isWhole;
+    }
+
+    /// Emits the rows for the intents of a large transaction. Returns false if the batch is full
+    /// before they are finished.
+    private boolean takeIntents(TransactionRows rows, ReadView view, ChangeSet part) {
+        var history = view.history();
+        for (var some = history.intentChanges(part.revision(), nextIntent);
+                !some.isEmpty();
+                some = history.intentChanges(part.revision(), nextIntent)) {
+            for (var touched : some) {
+                boolean isChange = touched.isPut() || touched.previous() > 0;
+                if (isChange && !take(rows, view, part, touched)) {
+                    return false;
+                }
+                nextIntent = touched.key().successor();
+            }
+        }
+        return true;
+    }
+
     private void finish(ChangeSet transaction) {
+        nextIntent = Key.copyOf();
         done = transaction.lsn();
         open = null;
         seen = 0;

@@ -43,7 +43,7 @@ final class InitialSnapshot {
             long lsn) {
         this.transaction = transaction;
         this.forms = forms;
-        moment = new ChangeSet(0, lsn, 0, NOBODY, List.of());
+        moment = new ChangeSet(0, lsn, 0, NOBODY, List.of(), false);
         now.relations().stream()
                 .filter(table -> wanted.has(table, now))
                 .sorted(Comparator.comparingInt(Relation::oid))

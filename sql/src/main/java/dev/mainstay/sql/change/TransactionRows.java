@@ -195,6 +195,8 @@ final class TransactionRows {
         if (form == null || table == null) {
             return true;
         }
+        // Among intents, the load's marker precedes the table's descriptor.
+        table(part, CatalogKeys.relation(table.oid()));
         whole.add(storage);
         long newest = view.position().revision();
         var today = changes.catalogs.at(view, newest, present).relation(table.oid());

@@ -80,7 +80,9 @@ final class AsyncCommits {
     }
 
     private boolean cannotConflict(Transaction transaction, Effects effects) {
-        if (transaction.isolation() == Isolation.SERIALIZABLE || !effects.ranges().isEmpty()) {
+        if (transaction.isolation() == Isolation.SERIALIZABLE
+                || effects.intents() != null
+                || !effects.ranges().isEmpty()) {
             return false;
         }
         for (var expect : effects.expects()) {

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Commit;
+import dev.mainstay.statemachine.command.Command.CommitIntents;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Purge;
 import dev.mainstay.statemachine.command.Command.Stage;
@@ -11,11 +12,11 @@ import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.TxnId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/// Turns a transaction's effects into log commands. Usually that is one `Commit`. Large effects are
-/// split into `Stage` commands, which must all be applied, in any order, before the `Commit`.
+/// Turns a transaction's effects into log commands. Usually that is one `Commit`. Large effects
+/// that [IntentStaging] has not staged are split into `Stage` commands, which must all be applied,
+/// in any order, before the `Commit`.
 public final class CommitCommands {
 
     /// The size of one part, well below the limit of a log entry.
@@ -51,26 +52,30 @@ public final class CommitCommands {
             return List.of(
                     new Purge(effects.id(), since, effects.writes(), effects.expects(), purged));
         }
-        var spilled = effects.spilled();
-        if (spilled != null) {
-            for (var one : spilled) {
-                Optional.ofNullable(one.write()).ifPresent(this::add);
-                Optional.ofNullable(one.expect()).ifPresent(this::add);
-            }
+        assert effects.spilled() == null : "spilled effects are staged as intents";
+        var intents = effects.intents();
+        if (intents != null) {
+            return List.of(
+                    new CommitIntents(
+                            commit(intents.parts(), effects.writes(), effects.expects()),
+                            intents.txn()));
         }
         effects.writes().forEach(this::add);
         effects.expects().forEach(this::add);
-        commands.add(
-                new Commit(
-                        effects.id(),
-                        since,
-                        effects.readAt(),
-                        effects.lockTerm(),
-                        commands.size(),
-                        writes,
-                        expects,
-                        effects.ranges()));
+        commands.add(commit(commands.size(), writes, expects));
         return commands;
+    }
+
+    private Commit commit(int parts, List<Write> lastWrites, List<Expect> lastExpects) {
+        return new Commit(
+                effects.id(),
+                since,
+                effects.readAt(),
+                effects.lockTerm(),
+                parts,
+                lastWrites,
+                lastExpects,
+                effects.ranges());
     }
 
     private void add(Write write) {

@@ -82,7 +82,7 @@ public final class DeadRanges {
         return Arrays.copyOfRange(note, 2, note.length);
     }
 
-    /// Deletes one batch of rows of a dead range. Returns false if there is no dead range.
+    /// Deletes one batch of rows of a dead range. Returns false if there is nothing to delete now.
     static boolean deleteBatch(ReplicatedStore store) {
         var kind = key(DEAD, NOTHING);
         try (var view = store.open();
@@ -103,12 +103,11 @@ public final class DeadRanges {
             }
             var seen = new Expect.AtRevision(note, VersionRecords.modRevision(notes.value()));
             var piece = new KeyRange(Key.wrap(from), Key.wrap(end.length > 0 ? end : to));
-            // A conflict means that another node has deleted this batch.
-            var _ =
-                    store.commit(
-                            ReplicatedStore.Effects.purging(
-                                    piece, store.newId(), writes, List.of(seen)));
-            return true;
+            // A conflict means that another node has deleted this batch, or that a large
+            // transaction is still being folded into the range.
+            var purge =
+                    ReplicatedStore.Effects.purging(piece, store.newId(), writes, List.of(seen));
+            return store.commit(purge) == ReplicatedStore.CommitResult.COMMITTED;
         }
     }
 

@@ -95,17 +95,7 @@ final class IdempotentAttempts {
         var expects = new ArrayList<>(effects.expects());
         expects.add(counter.unchanged);
         try {
-            return store.commitForClient(
-                    new Effects(
-                            effects.id(),
-                            effects.readAt(),
-                            effects.lockTerm(),
-                            writes,
-                            expects,
-                            effects.ranges(),
-                            null,
-                            effects.timeoutMillis(),
-                            effects.spilled()));
+            return store.commitForClient(effects.staged(writes, expects, effects.intents()));
         } catch (SqlException e) {
             // The usual detail names an id for `pg_xact_status`, which does not know the ids of
             // attempts.

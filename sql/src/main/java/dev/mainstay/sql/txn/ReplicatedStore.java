@@ -1,9 +1,12 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Expect;
+import dev.mainstay.statemachine.command.Command.Intent;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
@@ -146,6 +149,23 @@ public interface ReplicatedStore {
         return commitForClient(effects);
     }
 
+    /// Proposes a [Command.StageIntents] at the pace of bulk work, and returns its verdict once
+    /// this node has applied it.
+    ///
+    /// @param bytes roughly the size of the intents
+    Verdict stageIntents(long txn, int part, List<Intent> intents, long bytes);
+
+    /// Proposes a [Command.DiscardIntents], without waiting. If the command is lost, the leader
+    /// discards the intents later.
+    void discardIntents(long txn);
+
+    /// Does periodic work: the leader folds committed intents and discards abandoned ones. Called
+    /// by one thread at a time.
+    default void runUpkeep() {}
+
+    /// The intents that a commit makes visible: their number, and in how many parts they came.
+    record StagedIntents(long txn, int parts) {}
+
     /// A transaction's writes and read set, ready to be proposed.
     ///
     /// @param id the id under which the log records the outcome
@@ -155,7 +175,7 @@ public interface ReplicatedStore {
     ///   neither `ranges` nor a `lockTerm`
     /// @param timeoutMillis how long to wait for a majority; 0 for the node's default
     /// @param spilled the bulk of a large transaction, whose keys `writes` and `expects` do not
-    ///   name
+    ///   name; [IntentStaging] replaces it by `intents` before the effects are proposed
     record Effects(
             TxnId id,
             long readAt,
@@ -165,7 +185,31 @@ public interface ReplicatedStore {
             List<KeyRange> ranges,
             @Nullable KeyRange purged,
             long timeoutMillis,
-            @Nullable SpilledEffects spilled) {
+            @Nullable SpilledEffects spilled,
+            @Nullable StagedIntents intents) {
+
+        public Effects(
+                TxnId id,
+                long readAt,
+                long lockTerm,
+                List<Write> writes,
+                List<Expect> expects,
+                List<KeyRange> ranges,
+                @Nullable KeyRange purged,
+                long timeoutMillis,
+                @Nullable SpilledEffects spilled) {
+            this(
+                    id,
+                    readAt,
+                    lockTerm,
+                    writes,
+                    expects,
+                    ranges,
+                    purged,
+                    timeoutMillis,
+                    spilled,
+                    null);
+        }
 
         Effects(
                 TxnId id,
@@ -199,12 +243,30 @@ public interface ReplicatedStore {
         }
 
         Effects under(TxnId other, long term) {
-            return new Effects(other, readAt, term, writes, expects, ranges, null, 0, spilled);
+            return new Effects(
+                    other, readAt, term, writes, expects, ranges, null, 0, spilled, intents);
         }
 
         Effects within(long millis) {
             return new Effects(
-                    id, readAt, lockTerm, writes, expects, ranges, purged, millis, spilled);
+                    id, readAt, lockTerm, writes, expects, ranges, purged, millis, spilled,
+                    intents);
+        }
+
+        /// Returns these effects with other keys, which need nothing more to be staged.
+        Effects staged(
+                List<Write> newWrites, List<Expect> newExpects, @Nullable StagedIntents staged) {
+            return new Effects(
+                    id,
+                    readAt,
+                    lockTerm,
+                    newWrites,
+                    newExpects,
+                    ranges,
+                    purged,
+                    timeoutMillis,
+                    null,
+                    staged);
         }
     }
 

@@ -70,6 +70,37 @@ final class TransactionCommit {
         if (transaction.recency().isLocal()) {
             store.replay().checkIsNewest();
         }
+        boolean canStage = store.allows(Feature.LARGE_TRANSACTIONS);
+        if (!canStage || !IntentStaging.isNeeded(effects, store)) {
+            try {
+                proposeInAnyTerm(effects, log);
+                return;
+            } catch (SqlException e) {
+                // A few keys may replace more than one entry can, which only the log finds out.
+                if (e.state() != SqlState.PROGRAM_LIMIT_EXCEEDED || !canStage || !takeNextId()) {
+                    throw e;
+                }
+            }
+        }
+        proposeWithIntents(effects, log);
+    }
+
+    /// Stages before the locks are fenced, and only once: intents outlast a change of leader.
+    private void proposeWithIntents(Effects effects, Function<Effects, CommitResult> log) {
+        var staging = new IntentStaging(store);
+        try {
+            var rest = staging.stage(effects);
+            if (rest == null) {
+                throw conflict();
+            }
+            proposeInAnyTerm(rest, log);
+        } finally {
+            // Even success may be that of another attempt with the same idempotency key.
+            staging.discard();
+        }
+    }
+
+    private void proposeInAnyTerm(Effects effects, Function<Effects, CommitResult> log) {
         for (int i = 1; ; i++) {
             var id = id();
             long term =
@@ -89,7 +120,7 @@ final class TransactionCommit {
         }
     }
 
-    /// Takes a new id after the log has refused the commit because another node leads; the log
+    /// Takes a new id after the log has refused the commit, as when another node leads; the log
     /// remembers the refusal under the old id. Returns false if the commit cannot be proposed
     /// again.
     private boolean takeNextId() {

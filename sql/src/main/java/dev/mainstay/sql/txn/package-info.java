@@ -12,8 +12,8 @@
 ///   [SessionLocks], [RowLockMode], [LockWait].
 /// - Locks of the node: [LocalLockOwners], [LeaderLocks], [Annulment], [DescriptorRenewals]. The
 ///   lock table itself is in `txn.lock`.
-/// - Committing: [TransactionCommit], [CommitCommands], [InternalCommits], [IdempotentAttempts],
-///   [SyncStandbyRule].
+/// - Committing: [TransactionCommit], [CommitCommands], [IntentStaging], [InternalCommits],
+///   [IdempotentAttempts], [SyncStandbyRule].
 /// - Asynchronous commit: [AsyncCommits], [AsyncCommitWindow], [SessionAsyncCommits].
 /// - Ids: [TransactionId], [LocalTransactionIds], [TransactionStatus].
 @NullMarked

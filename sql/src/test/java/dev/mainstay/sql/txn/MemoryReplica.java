@@ -2,16 +2,23 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.ReplicatedStore.CommitResult;
+import dev.mainstay.sql.txn.ReplicatedStore.Effects;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.statemachine.MvccStore;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.StoreSettings;
 import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.Command.DiscardIntents;
+import dev.mainstay.statemachine.command.Command.FoldIntents;
+import dev.mainstay.statemachine.command.Command.Intent;
+import dev.mainstay.statemachine.command.Command.StageIntents;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.feed.Feed;
+import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import java.nio.ByteBuffer;
@@ -30,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /// One node without a log: the real store in memory, to which each commit is applied at once.
 public final class MemoryReplica implements ReplicatedStore {
+
+    private static final int FOLD_KEYS = 1_000;
 
     private final ChangeFeed feed;
     private final Store store;
@@ -66,6 +75,9 @@ public final class MemoryReplica implements ReplicatedStore {
     private volatile @Nullable SharedView lagging;
 
     private volatile boolean isDeposed;
+
+    /// Volatile: set by tests.
+    private volatile Runnable afterPart = () -> {};
 
     private @Nullable Database database;
     private @Nullable IntFunction<LockOwner> way;
@@ -392,16 +404,64 @@ public final class MemoryReplica implements ReplicatedStore {
         }
     }
 
+    @Override
+    public Verdict stageIntents(long txn, int part, List<Intent> intents, long bytes) {
+        awaitMajority();
+        while (part == 0
+                && store.intentSets().stream().filter(IntentSet::isCommitted).count() > 2) {
+            fold(FOLD_KEYS);
+        }
+        Verdict verdict;
+        do {
+            verdict =
+                    apply(new StageIntents(new TxnId(0, newId()), revision(), txn, part, intents));
+        } while (verdict instanceof Verdict.Postponed);
+        afterPart.run();
+        return verdict;
+    }
+
+    /// Sets what happens after each part of a large transaction is staged.
+    public void setAfterPart(Runnable afterPart) {
+        this.afterPart = afterPart;
+    }
+
+    @Override
+    public void discardIntents(long txn) {
+        apply(new DiscardIntents(new TxnId(0, newId()), revision(), txn));
+    }
+
+    /// Returns the large transactions that have intents.
+    public List<IntentSet> intentSets() {
+        return store.intentSets();
+    }
+
+    /// Folds so many intents, if any are committed. Otherwise intents are folded only as later
+    /// transactions commit, so that tests read them.
+    public void fold(int keys) {
+        if (store.intentSets().stream().anyMatch(IntentSet::isCommitted)) {
+            apply(new FoldIntents(new TxnId(0, newId()), revision(), keys));
+        }
+    }
+
+    private long revision() {
+        return store.position().revision();
+    }
+
     private CommitResult commitNow(Effects effects) {
         learn();
+        fold(effects.purged() == null ? FOLD_KEYS : Integer.MAX_VALUE);
         var verdict = (Verdict) new Verdict.Done(1, true);
         for (var command : CommitCommands.of(effects, store.position().revision(), this::newId)) {
-            verdict = apply(command);
+            do {
+                verdict = apply(command);
+            } while (verdict instanceof Verdict.Postponed);
         }
         return switch (verdict) {
             case Verdict.Committed _, Verdict.Done _ -> CommitResult.COMMITTED;
             case Verdict.Failed(var failure, _) when failure == Verdict.Failure.WRONG_TERM ->
                     CommitResult.WRONG_TERM;
+            case Verdict.Failed(var failure, _) when failure == Verdict.Failure.REQUEST_TOO_LARGE ->
+                    throw new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, "too much at once");
             case Verdict.Conflict _, Verdict.Failed _, Verdict.Voided _ -> CommitResult.CONFLICT;
             default -> throw new AssertionError(verdict);
         };

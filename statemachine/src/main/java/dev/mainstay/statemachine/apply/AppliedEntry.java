@@ -11,6 +11,7 @@ import java.util.SortedMap;
 ///
 /// @param changesSettings whether a replicated setting was written
 /// @param changesDefinitions whether a [definition][Keyspace#isDefinition] may have changed
+/// @param commitsIntents whether a large transaction has committed, whose intents `revised` omits
 /// @param leases the TTL in seconds by lease id, or [#ENDED]
 public record AppliedEntry(
         List<CommandResult> results,
@@ -18,6 +19,7 @@ public record AppliedEntry(
         StateMetadata metadata,
         boolean changesSettings,
         boolean changesDefinitions,
+        boolean commitsIntents,
         SortedMap<Long, Long> leases) {
 
     public static final long ENDED = -1;

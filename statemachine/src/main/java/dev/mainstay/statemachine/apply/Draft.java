@@ -8,6 +8,7 @@ import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.mvcc.ChangeRows;
 import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
 import dev.mainstay.statemachine.mvcc.Hash64;
+import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -44,6 +45,7 @@ final class Draft implements KvSpace {
     private final StateMetadata before;
     private final KeyDrafts keys;
     private final LeaseDrafts leases;
+    private final IntentDrafts intents;
     private final TreeMap<String, byte[]> settings = new TreeMap<>();
     private final TreeMap<Long, Long> megabytes = new TreeMap<>();
     private final ChangeRows.Writer rows;
@@ -54,6 +56,7 @@ final class Draft implements KvSpace {
 
     private boolean changesDefinitions;
     private boolean isOnlyCommand;
+    private boolean commitsIntents;
     private long revision;
     private long lsn;
 
@@ -71,9 +74,11 @@ final class Draft implements KvSpace {
     Draft(
             StateReader stored,
             VersionCache versions,
+            IntentDrafts intents,
             StateMetadata before,
             long leaderMicros,
             ByteBatch batch) {
+        this.intents = intents;
         this.stored = stored;
         this.batch = batch;
         this.before = before;
@@ -126,6 +131,26 @@ final class Draft implements KvSpace {
         return keys.get(key);
     }
 
+    /// Like [#get], for a key that will not be read again soon.
+    @Nullable Version getOnce(Key key) {
+        return keys.getOnce(key);
+    }
+
+    IntentDrafts intents() {
+        return intents;
+    }
+
+    /// Makes the intents part of the current transaction, which must be the entry's last.
+    void commitIntents(IntentSet set) {
+        intents.commit(set, revision + 1);
+        commitsIntents = true;
+        changesDefinitions = true;
+    }
+
+    boolean commitsIntents() {
+        return commitsIntents;
+    }
+
     @Override
     public void scan(KeyRange range, Visitor visitor) {
         keys.scan(range, KeyDrafts.NOW, visitor);
@@ -165,6 +190,7 @@ final class Draft implements KvSpace {
         long next = revision + 1;
         var version = version(key, next, old, lease, value);
         leases.move(key, old == null ? 0 : old.lease(), lease);
+        intents.abortExpecting(key, false);
         keys.write(key, next, version);
         budget.charge(key, old);
         changes.add(new Change(key, version, old));
@@ -189,6 +215,7 @@ final class Draft implements KvSpace {
             throw new AssertionError("nothing to delete at " + key);
         }
         leases.move(key, old.lease(), 0);
+        intents.abortExpecting(key, true);
         keys.write(key, revision + 1, null);
         budget.charge(key, old);
         changes.add(new Change(key, null, old));
@@ -198,13 +225,15 @@ final class Draft implements KvSpace {
     /// Puts a SQL row, and records a change only if the row existed.
     void load(Key key, byte[] value) {
         if (keys.get(key) == null) {
+            intents.abortExpecting(key, false);
             keys.write(key, revision + 1, Version.ofSql(revision + 1, value));
         } else {
             put(key, value, 0);
         }
     }
 
-    /// Returns whether the range is empty, and no other command of this entry can touch it.
+    /// Returns whether the range has no rows and no intents, and no other command of this entry can
+    /// touch it.
     boolean canTakeWhole(KeyRange range) {
         try (var found =
                 stored.rows()
@@ -213,7 +242,7 @@ final class Draft implements KvSpace {
                                 range.from().bytes(),
                                 range.span().to(),
                                 false)) {
-            return isOnlyCommand && !found.next();
+            return isOnlyCommand && !intents.hasAnyWithin(range) && !found.next();
         }
     }
 
@@ -241,6 +270,7 @@ final class Draft implements KvSpace {
         }
         batch.deleteRange(ColumnFamily.CURRENT, from, to);
         keys.purge(range);
+        intents.abortWithin(range);
         changesDefinitions |= range.overlaps(Keyspace.ALL_CATALOG);
     }
 
@@ -301,7 +331,10 @@ final class Draft implements KvSpace {
     }
 
     void raiseHistoryFloor(long floor) {
-        historyFloor = Math.max(historyFloor, Math.min(floor, Math.min(recentBound, revision)));
+        // Garbage collection must not pass a revision whose old versions are yet to be archived.
+        var unfolded = intents.oldestCommitted();
+        long folded = unfolded == null ? revision : unfolded.revision() - 1;
+        historyFloor = Math.max(historyFloor, Math.min(floor, Math.min(recentBound, folded)));
         // Commits are validated against non-KV keys only, so the KV floor may pass the recent
         // bound.
         kvFloor = Math.max(kvFloor, Math.min(floor, revision));
@@ -321,7 +354,7 @@ final class Draft implements KvSpace {
 
     /// Ends the current transaction, which gets a new revision if it changed a key.
     Verdict finishTransaction(TxnId id, boolean branch) {
-        if (changes.isEmpty()) {
+        if (changes.isEmpty() && !commitsIntents) {
             return new Verdict.Done(revision, branch);
         }
         revision++;
@@ -333,6 +366,9 @@ final class Draft implements KvSpace {
             if (old != null) {
                 archiveVersion(change.key(), old, change.now() == null);
             }
+        }
+        if (commitsIntents) {
+            touched.add(KeyChange.INTENTS);
         }
         rows.add(revision, lsn, new ChangeRows.Id(id.high(), id.low()), touched);
         revised.add(new RevisionChanges(revision, changes));
@@ -414,11 +450,12 @@ final class Draft implements KvSpace {
                         new StateMetadata.Floors(historyFloor, kvFloor, outcomeFloor),
                         new StateMetadata.Sums(
                                 before.sums().kv() + keys.kvSum(),
-                                othersSum + keys.othersSum() + leases.sum(),
+                                othersSum + keys.othersSum() + leases.sum() + intents.sum(),
                                 verdictSum),
                         before.cursors(),
                         incarnation,
-                        recentBound);
+                        recentBound,
+                        intents.finish(recentBound));
         batch.put(ColumnFamily.META, MetaRows.metadata(), metadata.encode());
         return metadata;
     }

@@ -57,6 +57,11 @@ final class KeyDrafts {
         return draft(key).at(NOW);
     }
 
+    /// Like [#get], but caches nothing.
+    @Nullable Version getOnce(Key key) {
+        return drafts.containsKey(key) || isPurged(key) ? get(key) : stored.get(key);
+    }
+
     /// Returns the revision of this entry's newest change of the key, or 0.
     long changedAt(Key key) {
         var draft = drafts.get(key);

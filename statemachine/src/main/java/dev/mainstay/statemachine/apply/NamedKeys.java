@@ -23,6 +23,10 @@ public record NamedKeys(List<Key> keys, List<KeyRange> ranges) {
                     commit.expects().forEach(expect -> named.keys.add(expect.key()));
                     commit.writes().forEach(write -> named.keys.add(write.key()));
                 }
+                case Command.StageIntents part ->
+                        part.intents().stream()
+                                .filter(intent -> intent.expect() != null)
+                                .forEach(intent -> named.keys.add(intent.key()));
                 default -> {}
             }
         }

@@ -30,7 +30,7 @@ final class RunIngestion {
         if (displaced > EntryBudget.BYTES_MAX) {
             return new Verdict.Failed(Verdict.Failure.REQUEST_TOO_LARGE, draft.revision());
         }
-        if (!draft.hasRoom(displaced)) {
+        if (!draft.hasRoom(displaced) || !foldEarly(ingest, draft.intents())) {
             return new Verdict.Postponed(draft.revision());
         }
         draft.put(ingest.marker(), marker.value(), 0);
@@ -41,6 +41,15 @@ final class RunIngestion {
             run.forEach((key, value) -> draft.load(Key.wrap(key), value));
         }
         return draft.finishTransaction(ingest.id(), true);
+    }
+
+    /// Returns whether all keys that the command writes are free of committed intents now.
+    private static boolean foldEarly(Ingest ingest, IntentDrafts intents) {
+        boolean[] isFolded = {intents.foldEarly(ingest.marker())};
+        if (intents.hasCommittedWithin(ingest.rows().range())) {
+            ingest.rows().forEach((key, _) -> isFolded[0] &= intents.foldEarly(Key.wrap(key)));
+        }
+        return isFolded[0];
     }
 
     private static long displacedBytes(SortedRun run, Draft draft) {

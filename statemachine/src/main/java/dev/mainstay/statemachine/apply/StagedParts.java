@@ -4,6 +4,7 @@ import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Stage;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.CommandCodec;
+import dev.mainstay.statemachine.mvcc.IntentRows;
 import dev.mainstay.statemachine.mvcc.StageRows;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteReader;
@@ -45,7 +46,8 @@ final class StagedParts {
             return;
         }
         searchedBelow = outcomeFloor;
-        try (var parts = rows.scan(ColumnFamily.STAGE, StageRows.first(0), null, false)) {
+        try (var parts =
+                rows.scan(ColumnFamily.STAGE, StageRows.first(0), IntentRows.start(), false)) {
             for (int count = 0; count < DELETIONS_MAX && parts.next(); count++) {
                 if (CommandCodec.decode(ByteBuffer.wrap(parts.value())).since() >= outcomeFloor) {
                     return;

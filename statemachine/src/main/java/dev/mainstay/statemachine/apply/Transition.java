@@ -2,9 +2,11 @@ package dev.mainstay.statemachine.apply;
 
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Commit;
+import dev.mainstay.statemachine.command.Command.CommitIntents;
 import dev.mainstay.statemachine.command.Command.Compact;
-import dev.mainstay.statemachine.command.Command.Expect;
+import dev.mainstay.statemachine.command.Command.DiscardIntents;
 import dev.mainstay.statemachine.command.Command.ExpireLease;
+import dev.mainstay.statemachine.command.Command.FoldIntents;
 import dev.mainstay.statemachine.command.Command.GrantLease;
 import dev.mainstay.statemachine.command.Command.Ingest;
 import dev.mainstay.statemachine.command.Command.KvTxn;
@@ -15,16 +17,14 @@ import dev.mainstay.statemachine.command.Command.RaiseHistoryFloor;
 import dev.mainstay.statemachine.command.Command.RaiseOutcomeFloor;
 import dev.mainstay.statemachine.command.Command.RevokeLease;
 import dev.mainstay.statemachine.command.Command.Stage;
+import dev.mainstay.statemachine.command.Command.StageIntents;
 import dev.mainstay.statemachine.command.Command.Unstage;
 import dev.mainstay.statemachine.command.Command.VoidTxn;
-import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.KvAnswer;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
-import dev.mainstay.statemachine.command.Verdict.Committed;
-import dev.mainstay.statemachine.command.Verdict.Conflict;
 import dev.mainstay.statemachine.command.Verdict.Done;
 import dev.mainstay.statemachine.command.Verdict.Expired;
 import dev.mainstay.statemachine.command.Verdict.Failed;
@@ -33,18 +33,17 @@ import dev.mainstay.statemachine.command.Verdict.Postponed;
 import dev.mainstay.statemachine.command.Verdict.Started;
 import dev.mainstay.statemachine.command.Verdict.Voided;
 import dev.mainstay.statemachine.command.VerdictCodec;
+import dev.mainstay.statemachine.mvcc.IntentOverlay;
+import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.Key;
-import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.StateMetadata;
 import dev.mainstay.statemachine.mvcc.StateReader;
-import dev.mainstay.statemachine.mvcc.Version;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -62,19 +61,26 @@ public final class Transition {
     /// unless they are unusually large.
     private static final int LEASE_KEYS_AHEAD = 10_000;
 
+    private final ByteReader rows;
     private final StateReader stored;
     private final VersionCache versions;
     private final RecentChanges recent;
     private final Outcomes outcomes;
     private final StagedParts staged;
+    private final Commits commits;
+
+    /// The transactions whose intents are visible and unfolded in the stored state.
+    private List<IntentSet> committed = List.of();
 
     /// `rows` must always show the newest state.
     public Transition(ByteReader rows) {
-        stored = new StateReader(rows);
+        this.rows = rows;
+        stored = new StateReader(new IntentOverlay(rows, () -> committed));
         versions = new VersionCache(stored);
         recent = new RecentChanges(rows, RecentChanges.BYTES_MAX);
         outcomes = new Outcomes(rows);
         staged = new StagedParts(rows);
+        commits = new Commits(recent, staged);
     }
 
     /// The transactions whose clients wait on this member, and the budget for all their answers.
@@ -91,32 +97,64 @@ public final class Transition {
             List<ByteBuffer> commands,
             Predicate<TxnId> isAwaited,
             ByteBatch batch) {
-        var draft = new Draft(stored, versions, before, header.leaderMicros, batch);
-        var results = new ArrayList<CommandResult>(commands.size());
+        committed = before.large().committed();
+        var intents = new IntentDrafts(rows, before.large(), batch);
+        var draft = new Draft(stored, versions, intents, before, header.leaderMicros, batch);
+        var results = new CommandResult[commands.size()];
         var waiters = new Waiters(isAwaited, AnswerBudget.ofEntry());
         var entry = decode(commands);
         if (versions.isWaitingForDisk()) {
             versions.readAhead(keysToReadAhead(entry));
         }
-        for (int i = 0; i < entry.size(); i++) {
+        boolean hasMovedIntents = false;
+        for (int i : order(entry)) {
             var decoded = entry.get(i);
             // Parts advance the LSN only at their commit. Otherwise they could evict the changes
             // that the commit is validated against.
-            int bytes = decoded instanceof Stage ? 0 : commands.get(i).remaining();
+            boolean isPart = decoded instanceof Stage || decoded instanceof StageIntents;
+            int bytes = isPart ? 0 : commands.get(i).remaining();
             // Nobody reads loaded rows, so they must not evict those changes either.
             bytes -= decoded instanceof Ingest ingest ? ingest.rows().bytes() : 0;
             draft.beginCommand(bytes, entry.size() == 1);
-            results.add(decide(decoded, header.term, draft, waiters));
+            results[i] = decide(decoded, header.term, draft, waiters, hasMovedIntents);
+            hasMovedIntents |= movesIntents(decoded);
             draft.endCommand();
         }
         outcomes.finish(draft.revision(), header.index, batch);
         return new AppliedEntry(
-                results,
+                Arrays.asList(results),
                 draft.revised(),
                 draft.finish(header.index, header.term),
                 draft.changesSettings(),
                 draft.changesDefinitions(),
+                draft.commitsIntents(),
                 draft.leaseChanges());
+    }
+
+    /// Returns the indexes of the commands in the order of execution: that of the entry, except
+    /// that commands that [move intents][#movesIntents] come last.
+    private static int[] order(List<Command> entry) {
+        var order = new int[entry.size()];
+        int count = 0;
+        for (int i = 0; i < order.length; i++) {
+            if (!movesIntents(entry.get(i))) {
+                order[count++] = i;
+            }
+        }
+        for (int i = 0; count < order.length; i++) {
+            if (movesIntents(entry.get(i))) {
+                order[count++] = i;
+            }
+        }
+        return order;
+    }
+
+    /// Returns whether a command stages, commits or folds intents. An entry executes only one such
+    /// command. That bounds its duration, and no command has to see intents of its own entry.
+    private static boolean movesIntents(Command command) {
+        return command instanceof StageIntents
+                || command instanceof CommitIntents
+                || command instanceof FoldIntents;
     }
 
     /// Returns the keys that the entry names, plus the first keys of the leases that it ends.
@@ -148,6 +186,9 @@ public final class Transition {
     public void settle(AppliedEntry applied) {
         recent.add(applied.revised(), applied.metadata().recentBound());
         versions.settle();
+        if (applied.commitsIntents()) {
+            versions.clear();
+        }
         outcomes.settle();
     }
 
@@ -170,7 +211,10 @@ public final class Transition {
     /// Returns a command's result, executing the command only if its id is new. Exactly-once rests
     /// on the order of the checks: a retry older than the outcome floor must not pass for a first
     /// attempt just because some member has deleted its verdict.
-    private CommandResult decide(Command command, long term, Draft draft, Waiters waiters) {
+    ///
+    /// @param isFull whether the entry can execute no further command
+    private CommandResult decide(
+            Command command, long term, Draft draft, Waiters waiters, boolean isFull) {
         var id = command.id();
         // An id with a future `since` could stay valid after some members have deleted its outcome.
         if (command.since() < draft.outcomeFloor() || command.since() > draft.revision()) {
@@ -187,7 +231,7 @@ public final class Transition {
         var verdict =
                 command instanceof KvTxn txn && waiters.isAwaited.test(id)
                         ? run(txn, draft, waiters.room.forCommand(), answers)
-                        : execute(command, term, draft);
+                        : isFull ? new Postponed(draft.revision()) : execute(command, term, draft);
         var encoded = VerdictCodec.encode(verdict);
         draft.addVerdict(id, encoded);
         if (!(verdict instanceof Postponed)) {
@@ -198,10 +242,7 @@ public final class Transition {
 
     private Verdict execute(Command command, long term, Draft draft) {
         return switch (command) {
-            case Commit commit ->
-                    commit.lockTerm() == 0 || commit.lockTerm() == term
-                            ? commit(commit, draft)
-                            : lockLost(commit, draft);
+            case Commit commit -> commits.commit(commit, term, draft);
             case KvTxn txn -> run(txn, draft, null, new ArrayList<>());
             case GrantLease grant -> grant(grant.lease(), grant.ttlSeconds(), draft);
             case RevokeLease revoke -> endLease(revoke.id(), revoke.lease(), draft);
@@ -229,8 +270,18 @@ public final class Transition {
                 draft.unstage(unstage.txn());
                 yield done(draft);
             }
-            case Purge purge -> purge(purge, draft);
             case Ingest ingest -> RunIngestion.apply(ingest, draft);
+            case Purge purge -> commits.purge(purge, draft);
+            case StageIntents part -> Commits.stage(part, draft);
+            case CommitIntents commit -> commits.commit(commit, term, draft);
+            case FoldIntents fold -> {
+                draft.intents().foldNext(fold.keys());
+                yield done(draft);
+            }
+            case DiscardIntents discard -> {
+                draft.intents().discard(discard.txn());
+                yield done(draft);
+            }
         };
     }
 
@@ -254,150 +305,6 @@ public final class Transition {
             answers.addAll(found);
         }
         return draft.finishTransaction(txn.id(), path.succeeded());
-    }
-
-    /// Validates and applies a commit; the first committer wins. Its staged parts are deleted
-    /// unless it is postponed or a part is missing.
-    private Verdict commit(Commit last, Draft draft) {
-        if (last.parts() == 0) {
-            return commitWhole(last, draft);
-        }
-        var whole = staged.read(last.id().low(), last.parts(), last.writes(), last.expects());
-        if (whole == null) {
-            return failed(Failure.PARTS_MISSING, draft);
-        }
-        draft.addParts(whole.bytes());
-        var verdict =
-                commitWhole(
-                        new Commit(
-                                last.id(),
-                                last.since(),
-                                last.readAt(),
-                                whole.writes(),
-                                whole.expects(),
-                                last.ranges()),
-                        draft);
-        if (!(verdict instanceof Postponed)) {
-            draft.unstage(last.id().low());
-        }
-        return verdict;
-    }
-
-    private Verdict purge(Purge purge, Draft draft) {
-        if (draft.hasChanged(purge.range())) {
-            return new Postponed(draft.revision());
-        }
-        var noted =
-                new Commit(
-                        purge.id(), purge.since(), 0, purge.writes(), purge.expects(), List.of());
-        var verdict = commitWhole(noted, draft);
-        if (verdict instanceof Committed) {
-            draft.purge(purge.range());
-        }
-        return verdict;
-    }
-
-    private static Verdict lockLost(Commit commit, Draft draft) {
-        if (commit.parts() > 0) {
-            draft.unstage(commit.id().low());
-        }
-        return failed(Failure.WRONG_TERM, draft);
-    }
-
-    private Verdict commitWhole(Commit commit, Draft draft) {
-        for (var expect : commit.expects()) {
-            var conflict = check(expect, draft.get(expect.key()), draft.revision());
-            if (conflict != null) {
-                return conflict;
-            }
-        }
-        var changed = check(commit.ranges(), commit.readAt(), draft);
-        if (changed != null) {
-            return changed;
-        }
-        if (writesTwice(commit.writes())) {
-            return failed(Failure.DUPLICATE_KEY, draft);
-        }
-        long displaced = 0;
-        for (var write : commit.writes()) {
-            displaced += EntryBudget.bytes(write.key(), draft.get(write.key()));
-        }
-        if (displaced > EntryBudget.BYTES_MAX) {
-            return failed(Failure.REQUEST_TOO_LARGE, draft);
-        }
-        if (!draft.hasRoom(displaced)) {
-            return new Postponed(draft.revision());
-        }
-        for (var write : commit.writes()) {
-            switch (write) {
-                case Write.Put(var key, var value) -> draft.put(key, value, 0);
-                case Write.Delete(var key) -> {
-                    if (draft.get(key) != null) {
-                        draft.delete(key);
-                    }
-                }
-            }
-        }
-        return draft.finishTransaction(commit.id(), true);
-    }
-
-    /// Returns the conflict if the expectation fails, else null. `current` does not record when a
-    /// key was deleted, so the conflict on an absent key names the newest revision.
-    private static @Nullable Conflict check(
-            Expect expect, @Nullable Version now, long newestRevision) {
-        boolean holds =
-                switch (expect) {
-                    case Expect.Absent _ -> now == null;
-                    case Expect.Present _ -> now != null;
-                    case Expect.AtRevision at -> now != null && now.modRevision() == at.revision();
-                };
-        long changedAt = now == null ? newestRevision : now.modRevision();
-        return holds ? null : new Conflict(expect.key(), changedAt);
-    }
-
-    private @Nullable Conflict check(List<KeyRange> ranges, long readAt, Draft draft) {
-        if (ranges.isEmpty()) {
-            return null;
-        }
-        long bound = draft.recentBound();
-        if (readAt < bound) {
-            return new Conflict(ranges.getFirst().from(), bound);
-        }
-        var hit = recent.firstChanged(ranges, readAt);
-        for (int i = 0; i < ranges.size(); i++) {
-            var stored = hit != null && hit.range() == i ? hit : null;
-            var key =
-                    firstOf(
-                            stored == null ? null : stored.key(),
-                            draft.firstChanged(ranges.get(i), readAt));
-            if (key != null) {
-                // A change in the draft is newer than every stored one.
-                return new Conflict(
-                        key,
-                        Math.max(stored == null ? 0 : stored.revision(), draft.changedAt(key)));
-            }
-        }
-        return null;
-    }
-
-    private static @Nullable Key firstOf(@Nullable Key one, @Nullable Key other) {
-        if (one == null || other == null) {
-            return one == null ? other : one;
-        }
-        return one.compareTo(other) < 0 ? one : other;
-    }
-
-    private static boolean writesTwice(List<Write> writes) {
-        if (writes.size() < 2) {
-            return false;
-        }
-        var keys = new TreeSet<Key>();
-        for (var write : writes) {
-            if (!keys.add(write.key())) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static Verdict grant(long lease, long seconds, Draft draft) {

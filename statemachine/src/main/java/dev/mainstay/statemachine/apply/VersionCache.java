@@ -130,6 +130,13 @@ final class VersionCache {
         }
     }
 
+    /// Empties the cache, because a large commit may have changed any key.
+    void clear() {
+        newer = new LinkedHashMap<>();
+        older = new LinkedHashMap<>();
+        bytes = 0;
+    }
+
     void evict(KeyRange range) {
         Stream.of(newer, older)
                 .flatMap(known -> known.keySet().stream())

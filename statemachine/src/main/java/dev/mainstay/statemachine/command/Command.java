@@ -2,6 +2,7 @@ package dev.mainstay.statemachine.command;
 
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,56 @@ public sealed interface Command {
     /// Deletes the staged parts of a transaction that will not commit.
     record Unstage(TxnId id, long since, long txn) implements Command {}
 
+    /// A part of a large transaction. Its expectations are checked at once, and a later change that
+    /// breaks one of them aborts the transaction. Its writes have no visible effect before
+    /// [CommitIntents].
+    ///
+    /// The verdict is Done or Conflict; PARTS_MISSING if the transaction was aborted; and
+    /// REQUEST_TOO_LARGE if the expectations name too many large values, in which case the part may
+    /// be sent again with fewer keys.
+    ///
+    /// @param txn a number that no other transaction uses
+    /// @param part the number of the transaction's earlier parts, all of whose keys are lower
+    record StageIntents(TxnId id, long since, long txn, int part, List<Intent> intents)
+            implements Command {
+        public StageIntents {
+            intents = List.copyOf(intents);
+            assert canStage(intents) : "a part of " + txn + " has no ascending SQL keys";
+        }
+
+        static boolean canStage(List<Intent> intents) {
+            var last = Key.copyOf();
+            for (var intent : intents) {
+                if (intent.key().compareTo(last) <= 0 || !Keyspace.isSql(intent.key().bytes())) {
+                    return false;
+                }
+                last = intent.key();
+            }
+            return !intents.isEmpty();
+        }
+    }
+
+    /// A [Commit] that also makes the intents of `txn` visible, in the same revision. Its `parts`
+    /// counts the [StageIntents].
+    record CommitIntents(Commit commit, long txn) implements Command {
+        @Override
+        public TxnId id() {
+            return commit.id();
+        }
+
+        @Override
+        public long since() {
+            return commit.since();
+        }
+    }
+
+    /// Moves up to `keys` intents of the oldest committed transaction to where all other versions
+    /// are. Nothing changes for readers.
+    record FoldIntents(TxnId id, long since, int keys) implements Command {}
+
+    /// Deletes the intents of a transaction, unless it is committed.
+    record DiscardIntents(TxnId id, long since, long txn) implements Command {}
+
     /// A [Commit] that also deletes a range of SQL rows that are no longer needed. The deletions
     /// are not recorded as changes, and no old versions are kept.
     record Purge(TxnId id, long since, List<Write> writes, List<Expect> expects, KeyRange range)
@@ -130,6 +181,9 @@ public sealed interface Command {
 
     /// Requests an incarnation number for a node that has started.
     record NodeStart(TxnId id, long since, String member) implements Command {}
+
+    /// What a large transaction writes to one key, what it expects of the key, or both.
+    record Intent(Key key, @Nullable Write write, @Nullable Expect expect) {}
 
     /// A put or a delete of one key.
     sealed interface Write {

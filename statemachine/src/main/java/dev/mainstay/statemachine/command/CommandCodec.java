@@ -1,9 +1,12 @@
 package dev.mainstay.statemachine.command;
 
 import dev.mainstay.statemachine.command.Command.Commit;
+import dev.mainstay.statemachine.command.Command.CommitIntents;
 import dev.mainstay.statemachine.command.Command.Compact;
+import dev.mainstay.statemachine.command.Command.DiscardIntents;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.ExpireLease;
+import dev.mainstay.statemachine.command.Command.FoldIntents;
 import dev.mainstay.statemachine.command.Command.GrantLease;
 import dev.mainstay.statemachine.command.Command.Ingest;
 import dev.mainstay.statemachine.command.Command.KvTxn;
@@ -14,6 +17,7 @@ import dev.mainstay.statemachine.command.Command.RaiseHistoryFloor;
 import dev.mainstay.statemachine.command.Command.RaiseOutcomeFloor;
 import dev.mainstay.statemachine.command.Command.RevokeLease;
 import dev.mainstay.statemachine.command.Command.Stage;
+import dev.mainstay.statemachine.command.Command.StageIntents;
 import dev.mainstay.statemachine.command.Command.Unstage;
 import dev.mainstay.statemachine.command.Command.VoidTxn;
 import dev.mainstay.statemachine.command.Command.Write;
@@ -52,6 +56,10 @@ public final class CommandCodec {
     private static final int UNSTAGE = 13;
     private static final int PURGE = 14;
     private static final int INGEST = 15;
+    private static final int STAGE_INTENTS = 16;
+    private static final int COMMIT_INTENTS = 17;
+    private static final int FOLD_INTENTS = 18;
+    private static final int DISCARD_INTENTS = 19;
 
     /// Commit flag: staged parts precede the commit.
     private static final int HAS_PARTS = 1;
@@ -95,6 +103,14 @@ public final class CommandCodec {
             }
             case Unstage unstage -> sink.varint(unstage.txn());
             case Ingest ingest -> ingest.rows().encode(sink.blob(ingest.marker().bytes()));
+            case StageIntents part ->
+                    IntentCodec.encode(part.intents(), sink.varint(part.txn()).varint(part.part()));
+            case CommitIntents large -> {
+                encode(large.commit(), sink);
+                sink.varint(large.txn());
+            }
+            case FoldIntents fold -> sink.varint(fold.keys());
+            case DiscardIntents discard -> sink.varint(discard.txn());
             case Purge purge -> {
                 writes(purge.writes(), sink);
                 expects(purge.expects(), sink);
@@ -145,6 +161,10 @@ public final class CommandCodec {
             case NodeStart _ -> NODE_START;
             case Stage _ -> STAGE;
             case Unstage _ -> UNSTAGE;
+            case StageIntents _ -> STAGE_INTENTS;
+            case CommitIntents _ -> COMMIT_INTENTS;
+            case FoldIntents _ -> FOLD_INTENTS;
+            case DiscardIntents _ -> DISCARD_INTENTS;
             case Purge _ -> PURGE;
             case Ingest _ -> INGEST;
         };
@@ -177,6 +197,12 @@ public final class CommandCodec {
                             expects(source));
             case UNSTAGE -> new Unstage(id, since, source.varint());
             case INGEST -> new Ingest(id, since, KvTxnCodec.key(source), SortedRun.decode(source));
+            case STAGE_INTENTS ->
+                    new StageIntents(
+                            id, since, source.varint(), number(source), IntentCodec.decode(source));
+            case COMMIT_INTENTS -> new CommitIntents(commit(id, since, source), source.varint());
+            case FOLD_INTENTS -> new FoldIntents(id, since, number(source));
+            case DISCARD_INTENTS -> new DiscardIntents(id, since, source.varint());
             case PURGE ->
                     new Purge(id, since, writes(source), expects(source), KvTxnCodec.range(source));
             default -> throw source.malformedBehind(source.offset() - 1, "unknown kind: " + kind);

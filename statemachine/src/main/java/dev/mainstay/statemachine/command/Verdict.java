@@ -47,7 +47,8 @@ public sealed interface Verdict {
         DUPLICATE_KEY,
         /// The command would overwrite or delete more than a member can hold in memory.
         REQUEST_TOO_LARGE,
-        /// A commit's staged parts were already deleted as abandoned.
+        /// A commit's staged parts were already deleted as abandoned, or its intents because
+        /// another transaction broke one of their expectations.
         PARTS_MISSING
     }
 }

@@ -24,10 +24,31 @@ public final class ChangeRows {
 
     /// One key changed by one revision. `previous` is the revision of the version that was
     /// overwritten or deleted, or 0.
-    public record KeyChange(Key key, boolean isPut, long previous) {}
+    public record KeyChange(Key key, boolean isPut, long previous) {
+        /// Stands last among the changes of a large transaction, in place of its intents.
+        public static final KeyChange INTENTS = new KeyChange(Key.copyOf(), false, 0);
+
+        void encode(ByteSink sink) {
+            sink.int8(isPut ? PUT : 0).varint(previous).blob(key.bytes());
+        }
+
+        static KeyChange decode(ByteSource source) {
+            boolean isPut = source.int8() == PUT;
+            long previous = source.varint();
+            return new KeyChange(Key.wrap(source.blob()), isPut, previous);
+        }
+    }
 
     /// One revision's changes, in the order in which the transaction made them.
-    public record ChangeSet(long revision, long lsn, long micros, Id id, List<KeyChange> touched) {}
+    ///
+    /// @param hasIntents whether the changes of [History#intentChanges] follow `touched`
+    public record ChangeSet(
+            long revision,
+            long lsn,
+            long micros,
+            Id id,
+            List<KeyChange> touched,
+            boolean hasIntents) {}
 
     /// A transaction id, as two numbers.
     public record Id(long high, long low) {}
@@ -60,8 +81,7 @@ public final class ChangeRows {
                 int end = endOfSection(touched, next);
                 row.varint(revision).varint(lsn).int64(id.high).int64(id.low).varint(end - next);
                 for (; next < end; next++) {
-                    var one = touched.get(next);
-                    row.int8(one.isPut ? PUT : 0).varint(one.previous).blob(one.key.bytes());
+                    touched.get(next).encode(row);
                 }
             } while (next < touched.size());
         }
@@ -108,6 +128,14 @@ public final class ChangeRows {
                 var done = begun;
                 if (section != null && done != null && section.revision == done.revision) {
                     done.touched.addAll(section.touched);
+                    begun =
+                            new ChangeSet(
+                                    done.revision,
+                                    done.lsn,
+                                    done.micros,
+                                    done.id,
+                                    done.touched,
+                                    section.hasIntents);
                     continue;
                 }
                 begun = section;
@@ -149,11 +177,13 @@ public final class ChangeRows {
             int count = source.count(3);
             var touched = new ArrayList<KeyChange>(count);
             for (int i = 0; i < count; i++) {
-                boolean isPut = source.int8() == PUT;
-                long previous = source.varint();
-                touched.add(new KeyChange(Key.wrap(source.blob()), isPut, previous));
+                touched.add(KeyChange.decode(source));
             }
-            return new ChangeSet(revision, lsn, micros, id, touched);
+            boolean hasIntents = count > 0 && touched.getLast().equals(KeyChange.INTENTS);
+            if (hasIntents) {
+                touched.removeLast();
+            }
+            return new ChangeSet(revision, lsn, micros, id, touched, hasIntents);
         }
 
         @Override

@@ -34,7 +34,7 @@ public final class Garbage {
 
     /// Puts one step's deletions into `batch`, together with metadata that records the progress.
     public StateMetadata collect(ByteBatch batch) {
-        var cursors = collectVersions(batch);
+        var cursors = collectIntentChanges(batch) ? collectVersions(batch) : metadata.cursors();
         if (cursors.outcomes() < metadata.floors().outcome()) {
             cursors =
                     new Cursors(
@@ -58,6 +58,35 @@ public final class Garbage {
         var floors = metadata.floors();
         long floor = Math.min(floors.history(), Math.min(floors.outcome(), metadata.recentBound()));
         return Math.min(floor, Math.min(cursors.kv(), cursors.others()));
+    }
+
+    /// Deletes the versions that the intents of large transactions ended, together with the rows
+    /// that list them. Returns whether none are left at or below the history floor.
+    private boolean collectIntentChanges(ByteBatch batch) {
+        long floor = metadata.floors().history();
+        if (metadata.cursors().others() >= floor) {
+            return true;
+        }
+        // Starting after the last deleted row avoids a scan over the tombstones.
+        var done = rows.get(ColumnFamily.META, MetaRows.collectedIntents());
+        var from = done == null ? IntentRows.CHANGES.row(0, Key.copyOf()) : done;
+        var to = IntentRows.CHANGES.row(floor + 1, Key.copyOf());
+        long steps = 0;
+        try (var lists = rows.scan(ColumnFamily.STAGE, from, to, false)) {
+            while (lists.next()) {
+                if (isFull(batch) || steps >= deletionsMax) {
+                    return false;
+                }
+                var row = lists.key();
+                for (var change : IntentChanges.decode(lists.value())) {
+                    deleteEnded(IntentRows.number(row), change, batch);
+                    steps++;
+                }
+                batch.delete(ColumnFamily.STAGE, row);
+                batch.put(ColumnFamily.META, MetaRows.collectedIntents(), row);
+            }
+            return true;
+        }
     }
 
     private Cursors collectVersions(ByteBatch batch) {
@@ -96,13 +125,17 @@ public final class Garbage {
         boolean isOthersDue = ofOthers && changed.revision() <= metadata.floors().history();
         for (var touched : changed.touched()) {
             boolean isDue = Keyspace.isKv(touched.key()) ? isKvDue : isOthersDue;
-            if (isDue && touched.previous() > 0) {
-                long end = changed.revision();
-                batch.delete(ColumnFamily.ENDED, VersionRecords.ended(end, touched.key()));
-                if (VersionRecords.isIndexed(end, !touched.isPut())) {
-                    batch.delete(
-                            ColumnFamily.ENDED_KEY, VersionRecords.endedKey(touched.key(), end));
-                }
+            if (isDue) {
+                deleteEnded(changed.revision(), touched, batch);
+            }
+        }
+    }
+
+    private static void deleteEnded(long end, ChangeRows.KeyChange change, ByteBatch batch) {
+        if (change.previous() > 0) {
+            batch.delete(ColumnFamily.ENDED, VersionRecords.ended(end, change.key()));
+            if (VersionRecords.isIndexed(end, !change.isPut())) {
+                batch.delete(ColumnFamily.ENDED_KEY, VersionRecords.endedKey(change.key(), end));
             }
         }
     }

@@ -1,5 +1,7 @@
 package dev.mainstay.statemachine.mvcc;
 
+import dev.mainstay.statemachine.storage.ByteReader;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the committed transactions that one state still retains, by LSN. Valid until its
@@ -11,9 +13,12 @@ public final class History {
 
     private final StateReader reader;
     private final StateMetadata metadata;
+    private final IntentChanges intents;
 
-    History(StateReader reader, StateMetadata metadata) {
-        this.reader = reader;
+    /// @param stored the rows of the state, without an [IntentOverlay]
+    History(ByteReader stored, StateMetadata metadata) {
+        intents = new IntentChanges(stored, metadata.large());
+        reader = new StateReader(IntentOverlay.of(stored, metadata));
         this.metadata = metadata;
     }
 
@@ -30,6 +35,12 @@ public final class History {
     /// Walks the transactions committed after `lsn`, which must be at least [#begin].
     public ChangeRows.Walk after(long lsn) {
         return ChangeRows.walkAfter(reader.rows(), lsn, metadata.position().revision());
+    }
+
+    /// Returns the next few changes that the intents of a large transaction made, in key order from
+    /// `from` on, or none at the end. Deletions of absent keys are among them.
+    public List<ChangeRows.KeyChange> intentChanges(long revision, Key from) {
+        return intents.changes(revision, from);
     }
 
     /// Returns the LSN at which `revision` became visible, or 0 for the state's initial revision.

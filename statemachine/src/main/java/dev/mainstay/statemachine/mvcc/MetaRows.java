@@ -11,11 +11,18 @@ public final class MetaRows {
     private static final byte METADATA = 'p';
     private static final byte SETTING = 's';
     private static final byte MEGABYTE = 'm';
+    private static final byte COLLECTED_INTENTS = 'g';
 
     private MetaRows() {}
 
     public static byte[] metadata() {
         return new byte[] {METADATA};
+    }
+
+    /// Returns the key of the row that names the last row of [IntentChanges] that garbage
+    /// collection has deleted.
+    static byte[] collectedIntents() {
+        return new byte[] {COLLECTED_INTENTS};
     }
 
     public static byte[] setting(String name) {

@@ -43,7 +43,7 @@ public interface ReadView extends AutoCloseable {
     long count(KeyRange range, long revision);
 
     /// Returns how many more keys `range` has now than at revision `since`, which must be readable.
-    /// Reads only the changes since then, and no values.
+    /// Reads only the changes since then, and no values. The range must be one of etcd's keys.
     long growth(KeyRange range, long since);
 
     /// Returns the history of this state. Views of another node's state have none.

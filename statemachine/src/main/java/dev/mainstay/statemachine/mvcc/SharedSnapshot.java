@@ -20,7 +20,7 @@ public final class SharedSnapshot {
     public SharedSnapshot(
             ByteSnapshot snapshot, StateMetadata metadata, DefinitionCache definitions) {
         this.snapshot = snapshot;
-        this.reader = new StateReader(snapshot);
+        this.reader = new StateReader(IntentOverlay.of(snapshot, metadata));
         this.metadata = metadata;
         this.definitions = definitions;
     }

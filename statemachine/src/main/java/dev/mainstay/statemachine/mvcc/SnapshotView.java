@@ -1,7 +1,10 @@
 package dev.mainstay.statemachine.mvcc;
 
+import dev.mainstay.statemachine.mvcc.ReadView.LeaseState;
+import dev.mainstay.statemachine.mvcc.ReadView.Setting;
+import dev.mainstay.statemachine.mvcc.ReadView.Visitor;
 import dev.mainstay.statemachine.storage.ByteCursor;
-import dev.mainstay.statemachine.storage.ByteSnapshot;
+import dev.mainstay.statemachine.storage.ByteReader;
 import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotView implements ReadView {
 
     private final SharedSnapshot state;
-    private final ByteSnapshot snapshot;
+    private final ByteReader snapshot;
     private final StateReader reader;
     private final StateMetadata metadata;
 
@@ -21,13 +24,18 @@ public final class SnapshotView implements ReadView {
     /// Takes over one reference to `state`, which [#close] releases.
     SnapshotView(SharedSnapshot state) {
         this.state = state;
-        snapshot = state.snapshot;
+        snapshot = state.reader.rows();
         reader = state.reader;
         metadata = state.metadata;
     }
 
     public StateReader reader() {
         return reader;
+    }
+
+    /// Returns the rows as they are stored, in which committed intents may be unfolded.
+    public ByteReader storedRows() {
+        return state.snapshot;
     }
 
     public StateMetadata metadata() {
@@ -124,7 +132,7 @@ public final class SnapshotView implements ReadView {
 
     @Override
     public History history() {
-        return new History(reader, metadata);
+        return new History(state.snapshot, metadata);
     }
 
     @Override

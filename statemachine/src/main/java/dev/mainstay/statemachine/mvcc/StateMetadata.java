@@ -1,5 +1,7 @@
 package dev.mainstay.statemachine.mvcc;
 
+import java.util.Map;
+
 /// The counters of a state: its position, floors, hash sums and garbage collection progress. They
 /// are one row of `meta`, written with every batch.
 ///
@@ -11,7 +13,8 @@ public record StateMetadata(
         Sums sums,
         Cursors cursors,
         long incarnation,
-        long recentBound) {
+        long recentBound,
+        LargeTransactions large) {
 
     public static final StateMetadata EMPTY =
             new StateMetadata(
@@ -23,6 +26,17 @@ public record StateMetadata(
                     0);
 
     private static final byte FORMAT = 1;
+
+    /// Creates the metadata of a state without large transactions.
+    public StateMetadata(
+            Position position,
+            Floors floors,
+            Sums sums,
+            Cursors cursors,
+            long incarnation,
+            long recentBound) {
+        this(position, floors, sums, cursors, incarnation, recentBound, LargeTransactions.NONE);
+    }
 
     /// The lowest readable revisions of all keys and of KV keys, and the lowest `since` with a
     /// known outcome. `history <= kv`.
@@ -37,11 +51,28 @@ public record StateMetadata(
     public record Cursors(long kv, long others, long outcomes, long rows) {}
 
     public StateMetadata withPosition(Position newPosition) {
-        return new StateMetadata(newPosition, floors, sums, cursors, incarnation, recentBound);
+        return new StateMetadata(
+                newPosition, floors, sums, cursors, incarnation, recentBound, large);
     }
 
     StateMetadata withCursors(Cursors newCursors) {
-        return new StateMetadata(position, floors, sums, newCursors, incarnation, recentBound);
+        return new StateMetadata(
+                position, floors, sums, newCursors, incarnation, recentBound, large);
+    }
+
+    /// Returns the counters as metrics, by name.
+    public Map<String, Long> gauges() {
+        return Map.of(
+                "applied_index", position.index(),
+                "revision", position.revision(),
+                "lsn", position.lsn(),
+                "history_floor", floors.history,
+                "kv_floor", floors.kv,
+                "outcome_floor", floors.outcome,
+                "recent_bound", recentBound,
+                "collected_kv_revision", cursors.kv,
+                "collected_revision", cursors.others,
+                "collected_outcome_revision", cursors.outcomes);
     }
 
     public byte[] encode() {
@@ -54,6 +85,7 @@ public record StateMetadata(
         sink.int64(cursors.kv).int64(cursors.others);
         sink.int64(cursors.outcomes).int64(cursors.rows);
         sink.int64(incarnation).int64(recentBound);
+        large.encode(sink);
         return sink.toByteArray();
     }
 
@@ -74,7 +106,14 @@ public record StateMetadata(
         var sums = new Sums(source.int64(), source.int64(), source.int64());
         var cursors = new Cursors(source.int64(), source.int64(), source.int64(), source.int64());
         var metadata =
-                new StateMetadata(position, floors, sums, cursors, source.int64(), source.int64());
+                new StateMetadata(
+                        position,
+                        floors,
+                        sums,
+                        cursors,
+                        source.int64(),
+                        source.int64(),
+                        LargeTransactions.decode(source));
         source.end();
         return metadata;
     }

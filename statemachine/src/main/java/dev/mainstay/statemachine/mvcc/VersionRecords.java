@@ -110,17 +110,16 @@ public final class VersionRecords {
         return escaped;
     }
 
-    /// The key of a row of `ended_key`.
+    /// Returns the key whose escaped form begins `row`.
     static Key unescape(byte[] row) {
-        int end = row.length - 10;
-        var bytes = new byte[end];
+        var bytes = new byte[row.length];
         int size = 0;
-        for (int at = 0; at < end; at++) {
+        for (int at = 0; row[at] != 0 || row[at + 1] != 0; at++) {
             bytes[size++] = row[at];
             if (row[at] == 0) {
                 at++;
             }
         }
-        return Key.wrap(size == end ? bytes : Arrays.copyOf(bytes, size));
+        return Key.wrap(Arrays.copyOf(bytes, size));
     }
 }

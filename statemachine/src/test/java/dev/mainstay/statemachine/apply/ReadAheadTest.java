@@ -4,7 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.Command.CommitIntents;
 import dev.mainstay.statemachine.command.Command.Expect;
+import dev.mainstay.statemachine.command.Command.FoldIntents;
+import dev.mainstay.statemachine.command.Command.Intent;
+import dev.mainstay.statemachine.command.Command.StageIntents;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.KvCompare;
@@ -15,6 +19,8 @@ import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.StateMetadata;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteReader;
+import dev.mainstay.statemachine.storage.ByteReader.Peeked;
+import dev.mainstay.statemachine.storage.ByteReader.Span;
 import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import java.nio.ByteBuffer;
@@ -103,6 +109,27 @@ class ReadAheadTest {
     private static KvCompare isAbsent(KeyRange range) {
         return new KvCompare(
                 range, KvCompare.Target.VERSION, KvCompare.Result.EQUAL, 0, new byte[0]);
+    }
+
+    @Test
+    void intents_areReadAhead_whenTheyAreCheckedAndWhenTheyAreFolded() {
+        var intents =
+                Stream.of("ta", "tb", "tc", "td")
+                        .map(ReadAheadTest::key)
+                        .map(key ->
+                                new Intent(
+                                        key,
+                                        new Write.Delete(key),
+                                        key.equals(key("ta")) ? null : new Expect.Absent(key)))
+                        .toList();
+        apply(new StageIntents(id(), 1, 7, 0, intents));
+        assertThat(ahead).containsExactly("tb", "tc", "td");
+
+        ahead.clear();
+        var commit = new Command.Commit(id(), 1, 1, 0, 1, List.of(), List.of(), List.of());
+        apply(new CommitIntents(commit, 7));
+        apply(new FoldIntents(id(), 1, 2));
+        assertThat(ahead).containsExactly("ta", "tb");
     }
 
     @Test

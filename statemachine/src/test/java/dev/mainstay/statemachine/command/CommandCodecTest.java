@@ -1,13 +1,18 @@
 package dev.mainstay.statemachine.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.statemachine.command.Command.Commit;
+import dev.mainstay.statemachine.command.Command.CommitIntents;
 import dev.mainstay.statemachine.command.Command.Compact;
+import dev.mainstay.statemachine.command.Command.DiscardIntents;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.ExpireLease;
+import dev.mainstay.statemachine.command.Command.FoldIntents;
 import dev.mainstay.statemachine.command.Command.GrantLease;
+import dev.mainstay.statemachine.command.Command.Intent;
 import dev.mainstay.statemachine.command.Command.KvTxn;
 import dev.mainstay.statemachine.command.Command.NodeStart;
 import dev.mainstay.statemachine.command.Command.Purge;
@@ -16,6 +21,7 @@ import dev.mainstay.statemachine.command.Command.RaiseHistoryFloor;
 import dev.mainstay.statemachine.command.Command.RaiseOutcomeFloor;
 import dev.mainstay.statemachine.command.Command.RevokeLease;
 import dev.mainstay.statemachine.command.Command.Stage;
+import dev.mainstay.statemachine.command.Command.StageIntents;
 import dev.mainstay.statemachine.command.Command.Unstage;
 import dev.mainstay.statemachine.command.Command.VoidTxn;
 import dev.mainstay.statemachine.command.Command.Write;
@@ -31,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -257,6 +264,7 @@ class CommandCodecTest {
         golden.put(
                 new Command.Ingest(BY_NODE, 2, A, run.take()),
                 "010f" + NODE + "02026b61" + "09" + "0274010107" + "02740200");
+        putIntents(golden);
         golden.put(new Unstage(BY_NODE, 2, 300), "010d" + NODE + "02ac02");
         golden.put(
                 new Purge(
@@ -308,5 +316,36 @@ class CommandCodecTest {
                         new KvOp.Put(A, new byte[] {1}, 77, true, false, true),
                         new KvOp.Txn(List.of(), List.of(range), List.of())),
                 List.of(new KvOp.Delete(KeyRange.only(B), true)));
+    }
+
+    private static void putIntents(Map<Command, String> golden) {
+        var keys =
+                Stream.of("ta", "tb", "tc", "td")
+                        .map(text -> Key.copyOf(text.getBytes(UTF_8)))
+                        .toList();
+        var intents =
+                List.of(
+                        new Intent(
+                                keys.get(0),
+                                new Write.Put(keys.get(0), new byte[] {9}),
+                                new Expect.AtRevision(keys.get(0), 5)),
+                        new Intent(keys.get(1), new Write.Delete(keys.get(1)), null),
+                        new Intent(keys.get(2), null, new Expect.Absent(keys.get(2))),
+                        new Intent(keys.get(3), null, new Expect.Present(keys.get(3))));
+        golden.put(
+                new StageIntents(BY_NODE, 2, 300, 1, intents),
+                "0110"
+                        + NODE
+                        + "02ac020104"
+                        + "02746131010905"
+                        + "02746202"
+                        + "02746310"
+                        + "02746420");
+        golden.put(
+                new CommitIntents(
+                        new Commit(BY_NODE, 2, 1, 3, 4, List.of(), List.of(), List.of()), 300),
+                "0111" + NODE + "02" + "03010403" + "000000" + "ac02");
+        golden.put(new FoldIntents(BY_NODE, 2, 300), "0112" + NODE + "02ac02");
+        golden.put(new DiscardIntents(BY_NODE, 2, 300), "0113" + NODE + "02ac02");
     }
 }

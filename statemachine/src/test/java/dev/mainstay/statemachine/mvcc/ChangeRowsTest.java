@@ -47,7 +47,7 @@ class ChangeRowsTest {
         bytes.write(batch);
 
         assertThat(revisions(1)).containsExactly(2L, 3L, 4L);
-        assertThat(walk(3).getFirst()).isEqualTo(new ChangeSet(3, 20, 9, ID, huge));
+        assertThat(walk(3).getFirst()).isEqualTo(new ChangeSet(3, 20, 9, ID, huge, false));
         assertThat(revisions(4)).containsExactly(4L);
         assertThat(deleteBelow(3, 100)).isEqualTo(3);
         assertThat(walk(3).getFirst().touched()).isEqualTo(huge);

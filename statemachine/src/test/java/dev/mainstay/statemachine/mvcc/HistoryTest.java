@@ -32,7 +32,7 @@ class HistoryTest {
         var metadata = StateMetadata.EMPTY.withPosition(position);
         var floors = new StateMetadata.Floors(floor, floor, floor);
         return new History(
-                new StateReader(store),
+                store,
                 new StateMetadata(
                         metadata.position(),
                         floors,

@@ -1,8 +1,6 @@
 package dev.mainstay.server.sql.commit;
 
-import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.server.gateway.Gateway;
-import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Verdict;
 import java.util.ArrayDeque;
@@ -58,13 +56,7 @@ final class BulkCommands {
     private void awaitAllBut(int count) {
         while (inFlight.size() > count) {
             var oldest = inFlight.remove();
-            switch (oldest.command.await()) {
-                case Outcome.Applied applied -> oldest.check.accept(applied.result().verdict());
-                case Outcome.NotApplied(ProposalFailure.Refused refused) ->
-                        throw CommitVerdicts.refused(refused.reason());
-                case Outcome.NotApplied(ProposalFailure.Unknown _) ->
-                        throw CommitVerdicts.unavailable("a part of the transaction was lost");
-            }
+            oldest.check.accept(CommitVerdicts.ofPart(oldest.command.await()));
         }
     }
 }

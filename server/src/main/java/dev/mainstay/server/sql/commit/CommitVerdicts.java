@@ -23,6 +23,18 @@ final class CommitVerdicts {
         };
     }
 
+    /// Returns the verdict on a command that precedes or follows a commit. An unknown outcome of
+    /// such a command leaves no doubt about the transaction.
+    static Verdict ofPart(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Applied applied -> applied.result().verdict();
+            case Outcome.NotApplied(ProposalFailure.Refused refused) ->
+                    throw refused(refused.reason());
+            case Outcome.NotApplied(ProposalFailure.Unknown _) ->
+                    throw unavailable("a part of the transaction was lost");
+        };
+    }
+
     /// Throws unless a part of a large transaction was stored: without it the commit would fail.
     static void requireStaged(Verdict verdict) {
         if (!(verdict instanceof Verdict.Done)) {

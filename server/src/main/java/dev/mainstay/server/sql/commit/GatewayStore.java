@@ -19,12 +19,16 @@ import dev.mainstay.sql.txn.InternalCommits;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.ReplayControl;
 import dev.mainstay.sql.txn.ReplicatedStore;
+import dev.mainstay.sql.txn.ReplicatedStore.CommitResult;
+import dev.mainstay.sql.txn.ReplicatedStore.Effects;
 import dev.mainstay.sql.txn.SessionAsyncCommits.Author;
 import dev.mainstay.sql.txn.SyncStandbyRule;
 import dev.mainstay.sql.txn.TransactionStatus;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.Command.Intent;
 import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.time.Duration;
@@ -38,7 +42,6 @@ import org.jspecify.annotations.Nullable;
 public final class GatewayStore implements ReplicatedStore {
 
     private static final long RETRY_NANOS = 5_000_000;
-    private static final long POLL_NANOS = 1_000_000;
 
     /// Half of libpq's shortest `connect_timeout`.
     private static final long ADMISSION_NANOS = 1_000_000_000;
@@ -60,6 +63,8 @@ public final class GatewayStore implements ReplicatedStore {
     private final AsyncCommitTracker asyncCommits;
     private final LockRecovery recovery;
     private final BulkPacing pacing;
+    private final IntentCommands intents;
+    private final ApplyWaits applyWaits;
     private final ReplayControl replay = new ReplayControl(this::open, this::mustResumeReplay);
 
     /// @param link carries requests to the leader
@@ -79,6 +84,8 @@ public final class GatewayStore implements ReplicatedStore {
         this.timeoutNanos = timeout.toNanos();
         recovery = new LockRecovery(gateway, formats, link);
         pacing = new BulkPacing(gateway, link, timeoutNanos);
+        intents = new IntentCommands(gateway, pacing::await, timeoutNanos);
+        applyWaits = new ApplyWaits(gateway, timeoutNanos);
         link.attach(recovery::nodeStatus);
     }
 
@@ -102,7 +109,7 @@ public final class GatewayStore implements ReplicatedStore {
             }
             paused.close();
         }
-        awaitPosition(recency.lsn());
+        applyWaits.awaitPosition(recency.lsn());
         switch (recency.mode()) {
             case STRICT -> awaitStrict();
             case BOUNDED -> {
@@ -124,7 +131,7 @@ public final class GatewayStore implements ReplicatedStore {
             var view = member.id().equals(self) ? null : link.exported(member, name, IMPORT_MILLIS);
             if (view != null) {
                 try {
-                    awaitPosition(view.position().lsn());
+                    applyWaits.awaitPosition(view.position().lsn());
                     return view;
                 } catch (RuntimeException e) {
                     view.close();
@@ -175,26 +182,6 @@ public final class GatewayStore implements ReplicatedStore {
             case Readiness.NoLeader(var reason) -> throw unavailable(reason);
             case Readiness.TooSlow _ -> throw unavailable("this node lags behind its leader");
         }
-    }
-
-    private void awaitPosition(long lsn) {
-        if (Long.compareUnsigned(lsn(), lsn) >= 0) {
-            return;
-        }
-        long deadline = deadline();
-        while (Long.compareUnsigned(lsn(), lsn) < 0) {
-            if (deadline - System.nanoTime() < 0) {
-                throw new SqlException(
-                                SqlState.QUERY_CANCELED,
-                                "timed out while waiting for target LSN " + formatLsn(lsn))
-                        .withDetail("This node has replayed up to " + formatLsn(lsn()) + ".");
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-    }
-
-    private static String formatLsn(long lsn) {
-        return "%X/%X".formatted(lsn >>> 32, lsn & 0xFFFF_FFFFL);
     }
 
     @Override
@@ -309,7 +296,7 @@ public final class GatewayStore implements ReplicatedStore {
 
     @Override
     public LockOwner openRemoteOwner(int session) {
-        return link.newLockOwner(awaitLeader(), session, this::awaitRevision);
+        return link.newLockOwner(awaitLeader(), session, applyWaits::awaitRevision);
     }
 
     @Override
@@ -364,23 +351,9 @@ public final class GatewayStore implements ReplicatedStore {
         }
     }
 
-    private void awaitRevision(long revision) {
-        long began = System.nanoTime();
-        while (gateway.store().position().revision() < revision) {
-            if (System.nanoTime() - began > timeoutNanos) {
-                throw unavailable("this node lags behind its leader");
-            }
-            PollBackoff.pause(began);
-        }
-    }
-
     @Override
     public void catchUp() {
-        var committed = gateway.status().committed();
-        long began = System.nanoTime();
-        while (gateway.status().applied().compareTo(committed) < 0) {
-            PollBackoff.pause(began);
-        }
+        applyWaits.catchUp();
     }
 
     @Override
@@ -402,6 +375,22 @@ public final class GatewayStore implements ReplicatedStore {
         var outcome = awaitOutcome(decided, effects.id());
         times.commit.add(System.nanoTime() - begin);
         return answer(effects.id(), outcome);
+    }
+
+    @Override
+    public Verdict stageIntents(long txn, int part, List<Intent> some, long bytes) {
+        checkNotCutOff();
+        return intents.stage(txn, part, some, bytes);
+    }
+
+    @Override
+    public void discardIntents(long txn) {
+        intents.discard(txn);
+    }
+
+    @Override
+    public void runUpkeep() {
+        intents.runUpkeep(System.nanoTime());
     }
 
     @Override

@@ -1,0 +1,166 @@
+package dev.mainstay.server.sql.commit;
+
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.Command.DiscardIntents;
+import dev.mainstay.statemachine.command.Command.FoldIntents;
+import dev.mainstay.statemachine.command.Command.Intent;
+import dev.mainstay.statemachine.command.Command.StageIntents;
+import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.statemachine.mvcc.IntentSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Proposes the commands that stage, fold and discard the intents of large transactions.
+/// Thread-safe.
+///
+/// A node has one staging or folding command in flight at a time, since an entry executes only one.
+/// So a short transaction waits for one such command at most.
+final class IntentCommands {
+    private static final Logger LOG = LoggerFactory.getLogger(IntentCommands.class);
+
+    private static final int FOLD_KEYS = 2_500;
+
+    /// What a fold counts for in the pacing.
+    private static final long FOLD_BYTES = 512 << 10;
+
+    /// A transaction begins to stage only while fewer transactions are unfolded, because each of
+    /// them slows down reads.
+    private static final int UNFOLDED_MAX = 4;
+
+    private static final long YIELD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long TURN_POLL_MILLIS = 100;
+
+    /// Uncommitted intents that have not grown for this long belong to a node that has failed.
+    private static final long ABANDONED_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    private final Gateway gateway;
+    private final LongConsumer pacing;
+    private final long timeoutNanos;
+    private final Semaphore turn = new Semaphore(1, true);
+    private final AtomicBoolean isFolding = new AtomicBoolean();
+
+    /// The uncommitted transactions at the last [#runUpkeep], by number. That thread only.
+    private Map<Long, Progress> staging = Map.of();
+
+    /// A transaction's number of parts, and when that number was first seen.
+    private record Progress(int parts, long nanos) {}
+
+    /// @param pacing waits until the members can take so many bytes
+    IntentCommands(Gateway gateway, LongConsumer pacing, long timeoutNanos) {
+        this.gateway = gateway;
+        this.pacing = pacing;
+        this.timeoutNanos = timeoutNanos;
+    }
+
+    /// See `ReplicatedStore.stageIntents`.
+    Verdict stage(long txn, int part, List<Intent> intents, long bytes) {
+        while (part == 0 && unfolded() >= UNFOLDED_MAX) {
+            foldNext();
+        }
+        return propose(
+                () -> new StageIntents(gateway.newId(), gateway.since(), txn, part, intents),
+                bytes);
+    }
+
+    void discard(long txn) {
+        var command = new DiscardIntents(gateway.newId(), gateway.since(), txn);
+        gateway.write(command, System.nanoTime() + timeoutNanos, _ -> {});
+    }
+
+    /// On the leader, folds what is committed and discards what is abandoned. Called by one thread
+    /// at a time.
+    void runUpkeep(long nowNanos) {
+        startFolding();
+        var seen = new HashMap<Long, Progress>();
+        for (var set : gateway.store().intentSets()) {
+            if (set.isCommitted() || gateway.leadingTerm() == 0) {
+                continue;
+            }
+            var last = staging.get(set.txn());
+            if (last == null || last.parts != set.parts()) {
+                last = new Progress(set.parts(), nowNanos);
+            } else if (nowNanos - last.nanos > ABANDONED_NANOS) {
+                discard(set.txn());
+            }
+            seen.put(set.txn(), last);
+        }
+        staging = seen;
+    }
+
+    /// Starts a thread that folds all committed intents, if this node leads and has no such thread.
+    private void startFolding() {
+        if (isFoldDue() && isFolding.compareAndSet(false, true)) {
+            Thread.ofVirtual().name("sql-fold").start(this::foldAll);
+        }
+    }
+
+    private void foldAll() {
+        try {
+            while (isFoldDue()) {
+                foldNext();
+            }
+        } catch (SqlException | IllegalStateException e) {
+            // No majority answers, the disk is full, or the node has closed its store.
+            LOG.debug("intents are folded later", e);
+        } finally {
+            isFolding.set(false);
+        }
+    }
+
+    private boolean isFoldDue() {
+        return unfolded() > 0 && gateway.leadingTerm() != 0;
+    }
+
+    private long unfolded() {
+        return gateway.store().intentSets().stream().filter(IntentSet::isCommitted).count();
+    }
+
+    private void foldNext() {
+        var _ =
+                propose(
+                        () -> new FoldIntents(gateway.newId(), gateway.since(), FOLD_KEYS),
+                        FOLD_BYTES);
+    }
+
+    private Verdict propose(Supplier<Command> command, long bytes) {
+        awaitTurn();
+        try {
+            pacing.accept(bytes);
+            long revision = gateway.since();
+            long began = System.nanoTime();
+            var outcome = new RetriedCommand(gateway, command.get(), timeoutNanos).await();
+            if (gateway.since() != revision) {
+                // Others are writing, and get the log to themselves for a while.
+                LockSupport.parkNanos(Math.min((System.nanoTime() - began) / 2, YIELD_NANOS_MAX));
+            }
+            return CommitVerdicts.ofPart(outcome);
+        } finally {
+            turn.release();
+        }
+    }
+
+    private void awaitTurn() {
+        try {
+            do {
+                Interrupts.check();
+            } while (!turn.tryAcquire(TURN_POLL_MILLIS, TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SqlException(
+                    SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
+        }
+    }
+}
