@@ -258,13 +258,7 @@ class CommandCodecTest {
                         List.of(new Write.Delete(B)),
                         List.of(new Expect.Present(B))),
                 "010c" + NODE + "02ac0201" + "0100026b62" + "0101026b62");
-        var run = new SortedRun.Builder();
-        run.add(new byte[] {'t', 1}, new byte[] {7});
-        run.add(new byte[] {'t', 2}, new byte[0]);
-        golden.put(
-                new Command.Ingest(BY_NODE, 2, A, run.take()),
-                "010f" + NODE + "02026b61" + "09" + "0274010107" + "02740200");
-        putIntents(golden);
+        putFormat3(golden);
         golden.put(new Unstage(BY_NODE, 2, 300), "010d" + NODE + "02ac02");
         golden.put(
                 new Purge(
@@ -318,7 +312,13 @@ class CommandCodecTest {
                 List.of(new KvOp.Delete(KeyRange.only(B), true)));
     }
 
-    private static void putIntents(Map<Command, String> golden) {
+    private static void putFormat3(Map<Command, String> golden) {
+        var run = new SortedRun.Builder();
+        run.add(new byte[] {'t', 1}, new byte[] {7});
+        run.add(new byte[] {'t', 2}, new byte[0]);
+        golden.put(
+                new Command.Ingest(BY_NODE, 2, A, run.take()),
+                "010f" + NODE + "02026b61" + "09" + "0274010107" + "02740200");
         var keys =
                 Stream.of("ta", "tb", "tc", "td")
                         .map(text -> Key.copyOf(text.getBytes(UTF_8)))
