@@ -132,11 +132,10 @@ final class SubscriptEvaluators {
                 throw nullSubscript();
             }
             old.content = array == null ? null : ArrayAccess.slice(array, from, to);
-            if (!(value.value(left, right) instanceof PgArray source)) {
-                return array;
-            }
-            return ArrayAssignment.slice(
-                    array == null ? PgArray.of(elementType) : array, from, to, source);
+            var target = array == null ? PgArray.of(elementType) : array;
+            return value.value(left, right) instanceof PgArray source
+                    ? ArrayAssignment.slice(target, from, to, source)
+                    : target;
         };
     }
 

@@ -69,6 +69,11 @@ final class AddressArithmetic {
                     "cannot subtract inet values of different sizes");
         }
         var difference = number(a).subtract(number(b));
+        if (difference.bitLength() == 128) {
+            // PostgreSQL subtracts IPv6 addresses in 128 bits, where the difference wraps around.
+            difference =
+                    difference.subtract(BigInteger.valueOf(difference.signum()).shiftLeft(128));
+        }
         if (difference.bitLength() > 63) {
             throw outOfRange();
         }

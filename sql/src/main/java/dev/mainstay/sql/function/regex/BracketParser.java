@@ -86,7 +86,9 @@ final class BracketParser {
     /// none follows.
     private @Nullable CharSet namedSet() {
         if (skip("[:")) {
-            var found = CharClass.named(name(":]"));
+            var name = name(":]");
+            boolean isCase = name.equals("upper") || name.equals("lower");
+            var found = CharClass.named(isCase && options.isAnyCase() ? "alpha" : name);
             if (found == null) {
                 throw RegexErrors.characterClass();
             }

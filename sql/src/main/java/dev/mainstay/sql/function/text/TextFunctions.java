@@ -100,7 +100,8 @@ public final class TextFunctions {
 
     private static String right(String text, int count) {
         int length = Texts.length(text);
-        long start = count < 0 ? -(long) count : (long) length - count;
+        // As in PostgreSQL, the lowest integer overflows here and gives the whole text.
+        long start = count < 0 ? -count : (long) length - count;
         return slice(text, Math.clamp(start, 0, length), length);
     }
 
