@@ -1,5 +1,6 @@
 package dev.mainstay.sql;
 
+import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
@@ -16,17 +17,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param failure the error that planning raised, to be thrown at Bind or execution; there is no
 ///   real plan then
+/// @param query the analyzed statement, kept for custom plans if it has parameters
+/// @param isSensitive whether the parameters' values may lead to a much better plan
 /// @param accesses the table accesses whose privileges are checked at each execution
 /// @param schemas the schemas that it names, on which the user needs USAGE
+/// @param routines the inlined functions, on which the user needs EXECUTE
 /// @param made when it was planned, by `System.nanoTime`
 record PlannedStatement(
         Plan.Statement plan,
-        @Nullable SqlException failure,
-        List<Integer> parameterTypes,
+        @Nullable SqlException failure, @Nullable Query query, boolean isSensitive, List<Integer> parameterTypes,
         List<ResultColumn> columns,
         List<TableUse> accesses,
         StatementLocks locks,
-        List<Integer> schemas,
+        List<Integer> schemas, List<Integer> routines,
         ReadProof proof,
         long made)
         implements Prepared {
@@ -44,14 +47,11 @@ record PlannedStatement(
                 new Plan.Statement(
                         command, NOTHING, List.of(), 0, List.of(), true, List.of(), epoch);
         return new PlannedStatement(
-                plan,
-                failure,
-                parameterTypes,
+                plan, failure, null, false, parameterTypes,
                 columns,
                 List.of(),
                 StatementLocks.NONE,
-                List.of(),
-                ReadProof.FIRST,
+                List.of(), List.of(), ReadProof.FIRST,
                 0);
     }
 
@@ -75,7 +75,16 @@ record PlannedStatement(
     }
 
     @Override
-    public void check() {
+public boolean usesCustomPlans(SessionSettings settings) {
+return query != null && switch (settings.limits().planCacheMode()) {
+case "force_custom_plan" -> true;
+case "force_generic_plan" -> false;
+default -> isSensitive;
+};
+}
+
+@Override
+public void check() {
         if (failure != null) {
             throw failure;
         }

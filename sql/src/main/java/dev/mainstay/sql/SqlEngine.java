@@ -89,13 +89,15 @@ public final class SqlEngine implements Engine {
     private final SlotStore slots;
     private final BoundedCache<String, List<StatementSource>> texts =
             new BoundedCache<>(TEXT_BYTES_KEPT);
-    private final PlanCache plans = new PlanCache();
+    private final StatementPlanner planner;
+private final PlanCache plans = new PlanCache();
 
     public SqlEngine(Database database, Cluster cluster) {
         this.database = database;
         this.cluster = cluster;
         this.tables = new StoredTables(database);
-        this.sequences = new SequenceAllocator(database);
+        this.planner = new StatementPlanner(tables);
+this.sequences = new SequenceAllocator(database);
         this.changes = new TableChanges(database);
         this.slots = new SlotStore(database);
     }
@@ -162,96 +164,12 @@ public final class SqlEngine implements Engine {
         var known = key == null ? null : plans.find(key, work.env().catalog().epoch());
         if (known == null) {
             long before = HeapUser.allocatedByThread();
-            known = plan(source, types, variables, work);
+            known = planner.plan(source, types, variables, work);
             if (key != null) {
                 plans.keep(key, known, HeapUser.allocatedByThread() - before);
             }
         }
         return known;
-    }
-
-    private PlannedStatement plan(
-            StatementSource source,
-            List<Integer> types,
-            @Nullable VariableResolver variables,
-            StatementContext work) {
-        if (!(source.statement() instanceof PreparableStmt statement)) {
-            throw new IllegalArgumentException("not to be planned");
-        }
-        var catalog = work.env().catalog();
-        var schemas = new LinkedHashSet<Integer>();
-        var named = new LinkedHashSet<Integer>();
-        var context =
-                new AnalyzerContext(catalog, work.env().formats(), types, variables)
-                        .withRelations(named::add);
-        var analyzer =
-                new Analyzer(
-                        context.withSchemas(schema -> {
-                            AccessControl.checkSchema(work.env(), catalog, schema);
-                            schemas.add(schema);
-                        }));
-        Query query;
-        try {
-            query = analyzer.analyze(statement);
-        } catch (SqlException e) {
-            // Waits for running DDL, which may be about to add the missing object.
-            var _ = StatementLocks.forReading(named, catalog).take(work.transaction(), true);
-            throw e;
-        }
-        if (source.isCursor()) {
-            query.fractionWanted = Double.parseDouble(work.env().setting("cursor_tuple_fraction"));
-        }
-        var columns = columns(Planner.columns(query), catalog);
-        var accesses = AccessControl.accesses(query, catalog);
-        try {
-            var plan = Planner.plan(query, new SessionPlanContext(work.env(), tables));
-            return new PlannedStatement(
-                    plan,
-                    null,
-                    analyzer.parameterTypes(),
-                    columns,
-                    accesses,
-                    StatementLocks.of(accesses, catalog),
-                    List.copyOf(schemas),
-                    StrictReadExemptions.needed(statement, query, plan, catalog),
-                    System.nanoTime());
-        } catch (SqlException e) {
-            // An interrupt says nothing about the statement, so it must not be cached as its plan.
-            if (e.state() == SqlState.OUT_OF_MEMORY
-                    || e.state() == SqlState.QUERY_CANCELED
-                    || e.state() == SqlState.ADMIN_SHUTDOWN) {
-                throw e;
-            }
-            // An error such as 1/0, which PostgreSQL reports only at Bind.
-            return PlannedStatement.failed(
-                    query.command, e, analyzer.parameterTypes(), columns, catalog.epoch());
-        }
-    }
-
-    private static List<ResultColumn> columns(
-            List<Plan.OutputColumn> columns, CatalogView catalog) {
-        var described = new ArrayList<ResultColumn>(columns.size());
-        for (var column : columns) {
-            var type = type(column.type(), catalog);
-            int typmod = column.typmod();
-            while (type.kind() == TypeKind.DOMAIN) {
-                typmod = type.baseTypmod();
-                type = type(type.base(), catalog);
-            }
-            described.add(
-                    new ResultColumn(
-                            column.name(), type, typmod, column.table(), column.attribute()));
-        }
-        return List.copyOf(described);
-    }
-
-    private static PgType type(int oid, CatalogView catalog) {
-        var type = catalog.type(oid);
-        if (type == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
-        }
-        return type;
     }
 
     @Override
@@ -269,7 +187,7 @@ public final class SqlEngine implements Engine {
 
     @Override
     public Rows run(Prepared prepared, @Nullable Object[] arguments, StatementContext work) {
-        var plan = allowed(prepared, work).usablePlan();
+        var plan = planner.planToRun((PlannedStatement) prepared, arguments, work);
         var execution = execution(arguments, work);
         try {
             return new StatementRows(Executor.open(plan, execution), execution);
@@ -277,17 +195,6 @@ public final class SqlEngine implements Engine {
             execution.close();
             throw e;
         }
-    }
-
-    /// Checks the current user's privileges, and returns the statement.
-    private static PlannedStatement allowed(Prepared prepared, StatementContext work) {
-        var planned = (PlannedStatement) prepared;
-        var user = work.env().session().backend().currentRole();
-        for (int schema : planned.schemas()) {
-            AccessControl.checkSchema(work.env(), work.env().catalog(), schema);
-        }
-        AccessControl.check(work.env().catalog(), user, planned.accesses());
-        return planned;
     }
 
     @Override
@@ -347,8 +254,8 @@ public final class SqlEngine implements Engine {
                             "parameter $%d of type %s cannot be coerced to the expected type %s"
                                     .formatted(
                                             index + 1,
-                                            TypeNames.format(type(given.type(), catalog)),
-                                            TypeNames.format(type(type, catalog))))
+                                            TypeNames.format(StatementPlanner.type(given.type(), catalog)),
+                                            TypeNames.format(StatementPlanner.type(type, catalog))))
                     .withHint("You will need to rewrite or cast the expression.")
                     .at(ExpressionLocations.start(written) + 1);
         }
@@ -473,7 +380,7 @@ public final class SqlEngine implements Engine {
                 throw e.at(option.location() + 1);
             }
         }
-        var plan = allowed(prepared, work).usablePlan();
+        var plan = planner.planToRun((PlannedStatement) prepared, arguments, work);
         if (!options.isAnalyze()) {
             return Explain.lines(plan, work.env().catalog(), options, null, Explain.Times.NONE);
         }

@@ -15,6 +15,7 @@ final class PlannerState {
     final List<Plan> subPlans = new ArrayList<>();
     final List<Integer> relations = new ArrayList<>();
     final Costs costs;
+final FunctionInlining inlining;
 
     /// Whether any query of the statement has a locking clause.
     boolean locksRows;
@@ -30,6 +31,7 @@ final class PlannerState {
     PlannerState(PlanContext context) {
         this.context = context;
         this.costs = new Costs(context);
+this.inlining = new FunctionInlining(context);
     }
 
     int newParameter() {

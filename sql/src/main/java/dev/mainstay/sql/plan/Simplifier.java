@@ -40,7 +40,8 @@ final class Simplifier {
                     constants(context, e, e.function(), List.of(e.scalar(), e.array()));
             case Expr.CoerceViaText e -> folded(context, e, List.of(e.argument()));
             case Expr.CoerceArray e -> folded(context, e, List.of(e.argument()));
-            case Expr.ArrayOf e -> folded(context, e, e.elements());
+            case Expr.Field e -> folded(context, e, List.of(e.row()));
+case Expr.ArrayOf e -> folded(context, e, e.elements());
             case Expr.Relabel e ->
                     e.argument() instanceof Expr.Const known
                             ? new Expr.Const(e.type(), e.typmod(), known.value(), 0)

@@ -5,7 +5,7 @@
 /// Start at [RoutineExecutor], then read [PlpgsqlTranslator] and [Frame].
 ///
 /// **Calls:** [RoutineExecutor], [RoutineHost], [RoutineCallSite], [Signature], [RoutineResults],
-/// [TriggerVariables], [PlpgsqlBody], [SqlBody], [SqlBodyCheck].
+/// [TriggerVariables], [PlpgsqlBody], [SqlBody], [SqlBodyCheck], [SqlFunctionInliner].
 ///
 /// **Compiling:** [PlpgsqlTranslator], [LoopTranslator], [CursorTranslator], [CompiledRoutine],
 /// [CompileErrors].

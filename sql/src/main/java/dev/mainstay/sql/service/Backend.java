@@ -116,5 +116,5 @@ public interface Backend {
             long preparedMicros,
             List<Integer> types,
             boolean isFromSql,
-            long runs) {}
+            long genericPlans, long customPlans) {}
 }

@@ -150,7 +150,12 @@ public interface Engine {
         /// again.
         long catalogEpoch();
 
-        /// Whether the tables may have grown so much since planning that another plan is better.
+        /// Whether each run is planned again for its parameter values.
+default boolean usesCustomPlans(SessionSettings settings) {
+return false;
+}
+
+/// Whether the tables may have grown so much since planning that another plan is better.
         default boolean isOutdated() {
             return false;
         }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.Oids;
@@ -54,7 +55,8 @@ final class ExplainCommand {
             throw SqlException.unsupported("EXPLAIN " + CommandTag.of(statement.query()));
         }
         if (isRun(statement) && !prepared.isReadOnly()) {
-            context.block.checkWritable(CommandTag.of(statement.query()));
+            var query = statement.query() instanceof SessionStmt.ExecuteStmt ? compiled.source().statement() : statement.query();
+context.block.checkWritable(CommandTag.of(query));
         }
         var rows = new ArrayList<@Nullable Object[]>();
         for (var line : context.engine().explain(statement, prepared, arguments, context.work())) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Backend;
@@ -18,12 +19,21 @@ final class NamedStatements {
         final long preparedMicros = SessionClock.micros();
         final boolean isFromSql;
         CompiledStatement compiled;
-        long runs;
+        private long genericPlans;
+private long customPlans;
 
         private Named(CompiledStatement compiled, boolean isFromSql) {
             this.compiled = compiled;
-            this.isFromSql = isFromSql;
-        }
+            this.isFromSql = isFromSql; }
+
+void countRun(SessionSettings settings) {
+var prepared = compiled.prepared();
+if (prepared != null && prepared.usesCustomPlans(settings)) {
+customPlans++;
+} else {
+genericPlans++;
+}
+}
     }
 
     private final Map<String, Named> byName = new HashMap<>();
@@ -76,7 +86,7 @@ final class NamedStatements {
                             named.preparedMicros,
                             named.compiled.parameterTypes(),
                             named.isFromSql,
-                            named.runs);
+                            named.genericPlans, named.customPlans);
                 })
                 .toList();
     }

@@ -111,7 +111,7 @@ final class PortalRunner {
         if (!compiled.isEmpty()) {
             compiled = compiler.refresh(compiled);
             named.compiled = compiled;
-            named.runs++;
+            named.countRun(context.settings);
         }
         if (compiled.prepared() != null) {
             compiled.prepared().check();

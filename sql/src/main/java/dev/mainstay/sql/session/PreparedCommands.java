@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import org.jspecify.annotations.Nullable;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.SessionStmt.DeallocateStmt;
@@ -10,6 +11,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /// Executes PREPARE, EXECUTE and DEALLOCATE.
 final class PreparedCommands {
@@ -49,13 +51,18 @@ final class PreparedCommands {
     }
 
     RunningStatement execute(ExecuteStmt statement, StatementSource source) {
+return bind(statement, source, dispatcher::start);
+}
+
+/// Evaluates the arguments of EXECUTE, and passes them with the prepared statement to `runner`.
+RunningStatement bind(ExecuteStmt statement, StatementSource source, BiFunction<CompiledStatement, @Nullable Object[], RunningStatement> runner) {
         var named = context.statements.get(statement.name());
         if (!statement.params().stream().allMatch(Expression.AConst.class::isInstance)) {
             // The arguments may read anything.
             context.beginStatement(true);
         }
         named.compiled = compiler.refresh(named.compiled);
-        named.runs++;
+        named.countRun(context.settings);
         var types = named.compiled.parameterTypes();
         if (types.size() != statement.params().size()) {
             throw new SqlException(
@@ -75,7 +82,7 @@ final class PreparedCommands {
                         ? Session.NO_ARGUMENTS
                         : context.engine()
                                 .evaluate(source, statement.params(), types, context.work());
-        return dispatcher.start(named.compiled, arguments);
+        return runner.apply(named.compiled, arguments);
     }
 
     RunningStatement deallocate(DeallocateStmt statement) {

@@ -105,8 +105,8 @@ final class SessionViews implements ServerRows {
                             "prepare_time", prepared.preparedMicros(),
                             "parameter_types", PgArray.of(Types.get(Oids.REGTYPE), types),
                             "from_sql", prepared.isFromSql(),
-                            "generic_plans", prepared.runs(),
-                            "custom_plans", 0L));
+                            "generic_plans", prepared.genericPlans(),
+                            "custom_plans", prepared.customPlans()));
         }
         return rows;
     }

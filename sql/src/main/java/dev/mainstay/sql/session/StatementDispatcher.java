@@ -134,7 +134,7 @@ final class StatementDispatcher {
                     cursors.declare(declare, compiled, arguments, this);
             case SessionStmt.FetchStmt fetch -> cursors.fetch(fetch);
             case SessionStmt.ClosePortalStmt close -> cursors.close(close);
-            case SessionStmt.ExplainStmt plan -> explain.run(plan, compiled, arguments);
+            case SessionStmt.ExplainStmt plan -> explain(plan, compiled, arguments);
             case SessionStmt.ListenStmt listen -> {
                 context.listening.listen(listen.conditionname());
                 yield RunningStatement.done("LISTEN");
@@ -170,7 +170,15 @@ final class StatementDispatcher {
         };
     }
 
-    /// Executes a DDL or maintenance statement, after which the cached catalog is outdated.
+    private RunningStatement explain(SessionStmt.ExplainStmt statement, CompiledStatement compiled, @Nullable Object[] arguments) {
+if (!(statement.query() instanceof SessionStmt.ExecuteStmt execute)) {
+return explain.run(statement, compiled, arguments);
+}
+context.beginStatement(true);
+return prepared.bind(execute, compiled.source(), (named, values) -> explain.run(statement, named, values));
+}
+
+/// Executes a DDL or maintenance statement, after which the cached catalog is outdated.
     private RunningStatement define(CompiledStatement compiled) {
         var statement = compiled.source().statement();
         var tag = CommandTag.of(statement);

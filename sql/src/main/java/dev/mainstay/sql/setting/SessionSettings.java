@@ -335,8 +335,7 @@ public final class SessionSettings {
             long idleSessionMillis,
             long idleInTransactionMillis,
             long workMemoryBytes,
-            String planner,
-            Formats texts) {}
+            String planner, String planCacheMode, Formats texts) {}
 
     public Limits limits() {
         var known = limits;
@@ -349,8 +348,7 @@ public final class SessionSettings {
                             number("idle_session_timeout"),
                             number("idle_in_transaction_session_timeout"),
                             number("work_mem") * KILOBYTE,
-                            planner(),
-                            texts());
+                            planner(), get("plan_cache_mode"), texts());
             limits = known;
         }
         return known;
