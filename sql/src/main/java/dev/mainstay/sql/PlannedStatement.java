@@ -1,12 +1,12 @@
 package dev.mainstay.sql;
 
-import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.session.Engine.Prepared;
 import dev.mainstay.sql.session.ResultColumn;
+import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.ReadProof;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,11 +25,15 @@ import org.jspecify.annotations.Nullable;
 /// @param made when it was planned, by `System.nanoTime`
 record PlannedStatement(
         Plan.Statement plan,
-        @Nullable SqlException failure, @Nullable Query query, boolean isSensitive, List<Integer> parameterTypes,
+        @Nullable SqlException failure,
+        @Nullable Query query,
+        boolean isSensitive,
+        List<Integer> parameterTypes,
         List<ResultColumn> columns,
         List<TableUse> accesses,
         StatementLocks locks,
-        List<Integer> schemas, List<Integer> routines,
+        List<Integer> schemas,
+        List<Integer> routines,
         ReadProof proof,
         long made)
         implements Prepared {
@@ -47,11 +51,17 @@ record PlannedStatement(
                 new Plan.Statement(
                         command, NOTHING, List.of(), 0, List.of(), true, List.of(), epoch);
         return new PlannedStatement(
-                plan, failure, null, false, parameterTypes,
+                plan,
+                failure,
+                null,
+                false,
+                parameterTypes,
                 columns,
                 List.of(),
                 StatementLocks.NONE,
-                List.of(), List.of(), ReadProof.FIRST,
+                List.of(),
+                List.of(),
+                ReadProof.FIRST,
                 0);
     }
 
@@ -75,16 +85,17 @@ record PlannedStatement(
     }
 
     @Override
-public boolean usesCustomPlans(SessionSettings settings) {
-return query != null && switch (settings.limits().planCacheMode()) {
-case "force_custom_plan" -> true;
-case "force_generic_plan" -> false;
-default -> isSensitive;
-};
-}
+    public boolean usesCustomPlans(SessionSettings settings) {
+        return query != null
+                && switch (settings.limits().planCacheMode()) {
+                    case "force_custom_plan" -> true;
+                    case "force_generic_plan" -> false;
+                    default -> isSensitive;
+                };
+    }
 
-@Override
-public void check() {
+    @Override
+    public void check() {
         if (failure != null) {
             throw failure;
         }

@@ -1,8 +1,5 @@
 package dev.mainstay.sql;
 
-import dev.mainstay.sql.routine.SqlFunctionInliner;
-import dev.mainstay.sql.kind.TypeKind;
-import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Execution;
@@ -10,11 +7,14 @@ import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.execute.expression.ConstantFolding;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.plan.CatalogStatistics;
 import dev.mainstay.sql.plan.PlanContext;
 import dev.mainstay.sql.plan.SizedStatistics;
 import dev.mainstay.sql.plan.Statistics;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.routine.SqlFunctionInliner;
+import dev.mainstay.sql.type.PgArray;
 import org.jspecify.annotations.Nullable;
 
 /// Gives the planner a session's catalog, statistics and settings, and folds constants for it.
@@ -28,50 +28,56 @@ final class SessionPlanContext implements PlanContext {
     private @Nullable Execution execution;
 
     private final @Nullable SqlFunctionInliner inliner;
-private final @Nullable Object[] arguments;
-private boolean hasSkewedColumn;
+    private final @Nullable Object[] arguments;
+    private boolean hasSkewedColumn;
 
-/// Creates a context that inlines no functions, for a plan whose privileges nobody checks later.
-SessionPlanContext(Env env, TableAccess tables) {
-this(env, tables, null, NO_ARGUMENTS);
-}
+    /// Creates a context that inlines no functions, for a plan whose privileges nobody checks
+    /// later.
+    SessionPlanContext(Env env, TableAccess tables) {
+        this(env, tables, null, NO_ARGUMENTS);
+    }
 
-/// @param arguments the parameter values of a custom plan; none for a generic plan
-SessionPlanContext(Env env, TableAccess tables, @Nullable SqlFunctionInliner inliner, @Nullable Object[] arguments) {
-this.env = env;
-this.tables = tables;
-this.inliner = inliner;
-this.arguments = arguments;
-}
+    /// @param arguments the parameter values of a custom plan; none for a generic plan
+    SessionPlanContext(
+            Env env,
+            TableAccess tables,
+            @Nullable SqlFunctionInliner inliner,
+            @Nullable Object[] arguments) {
+        this.env = env;
+        this.tables = tables;
+        this.inliner = inliner;
+        this.arguments = arguments;
+    }
 
-@Override
-public Expr.@Nullable Const argument(Expr.Param parameter) {
-if (parameter.number() > arguments.length) {
-return null;
-}
-var value = arguments[parameter.number() - 1];
-// An array of rows may be a whole transition table, which the planner should not hash.
-return value instanceof PgArray array && array.elementType().kind() == TypeKind.COMPOSITE
-? null
-: new Expr.Const(parameter.type(), parameter.typmod(), value, 0);
-}
+    @Override
+    public Expr.@Nullable Const argument(Expr.Param parameter) {
+        if (parameter.number() > arguments.length) {
+            return null;
+        }
+        var value = arguments[parameter.number() - 1];
+        // An array of rows may be a whole transition table, which the planner should not hash.
+        return value instanceof PgArray array && array.elementType().kind() == TypeKind.COMPOSITE
+                ? null
+                : new Expr.Const(parameter.type(), parameter.typmod(), value, 0);
+    }
 
-@Override
-public @Nullable Expr functionBody(Expr.FunctionCall call, boolean isCalled) {
-if (inliner == null) {
-return null;
-}
-return (isCalled ? inliner : new SqlFunctionInliner(catalog(), env.formats())).expression(call);
-}
+    @Override
+    public @Nullable Expr functionBody(Expr.FunctionCall call, boolean isCalled) {
+        if (inliner == null) {
+            return null;
+        }
+        return (isCalled ? inliner : new SqlFunctionInliner(catalog(), env.formats()))
+                .expression(call);
+    }
 
-@Override
-public void noteSkewedColumn() {
-hasSkewedColumn = true;
-}
+    @Override
+    public void noteSkewedColumn() {
+        hasSkewedColumn = true;
+    }
 
-boolean hasSkewedColumn() {
-return hasSkewedColumn;
-}
+    boolean hasSkewedColumn() {
+        return hasSkewedColumn;
+    }
 
     @Override
     public CatalogView catalog() {

@@ -8,14 +8,12 @@ import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.ExpressionLocations;
-import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.TableChanges;
@@ -33,7 +31,6 @@ import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.execute.node.Executor;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.memory.HeapUser;
 import dev.mainstay.sql.parse.NormalizedStatement;
@@ -50,7 +47,6 @@ import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.session.Engine;
-import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.system.SystemCatalog;
 import dev.mainstay.sql.table.RowChangeTexts;
@@ -59,10 +55,8 @@ import dev.mainstay.sql.table.StoredSizes;
 import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
-import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -90,14 +84,14 @@ public final class SqlEngine implements Engine {
     private final BoundedCache<String, List<StatementSource>> texts =
             new BoundedCache<>(TEXT_BYTES_KEPT);
     private final StatementPlanner planner;
-private final PlanCache plans = new PlanCache();
+    private final PlanCache plans = new PlanCache();
 
     public SqlEngine(Database database, Cluster cluster) {
         this.database = database;
         this.cluster = cluster;
         this.tables = new StoredTables(database);
         this.planner = new StatementPlanner(tables);
-this.sequences = new SequenceAllocator(database);
+        this.sequences = new SequenceAllocator(database);
         this.changes = new TableChanges(database);
         this.slots = new SlotStore(database);
     }
@@ -254,7 +248,8 @@ this.sequences = new SequenceAllocator(database);
                             "parameter $%d of type %s cannot be coerced to the expected type %s"
                                     .formatted(
                                             index + 1,
-                                            TypeNames.format(StatementPlanner.type(given.type(), catalog)),
+                                            TypeNames.format(
+                                                    StatementPlanner.type(given.type(), catalog)),
                                             TypeNames.format(StatementPlanner.type(type, catalog))))
                     .withHint("You will need to rewrite or cast the expression.")
                     .at(ExpressionLocations.start(written) + 1);

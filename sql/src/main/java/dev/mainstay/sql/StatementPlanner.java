@@ -1,85 +1,42 @@
 package dev.mainstay.sql;
 
-import dev.mainstay.sql.plan.ParameterSensitivity;
-import dev.mainstay.sql.execute.TableAccess;
-import dev.mainstay.sql.routine.SqlFunctionInliner;
-import java.util.Set;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
-import dev.mainstay.sql.analyze.DdlExpressionKind;
-import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.analyze.VariableResolver;
-import dev.mainstay.sql.ast.Expression;
-import dev.mainstay.sql.ast.ExpressionLocations;
 import dev.mainstay.sql.ast.PreparableStmt;
-import dev.mainstay.sql.ast.SessionStmt;
-import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
-import dev.mainstay.sql.ast.TableRef.RangeVar;
-import dev.mainstay.sql.ast.TypeName;
-import dev.mainstay.sql.catalog.CatalogChangedException;
-import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.change.SlotStore;
-import dev.mainstay.sql.change.TableChanges;
-import dev.mainstay.sql.ddl.CatalogRepair;
-import dev.mainstay.sql.ddl.DdlContext;
-import dev.mainstay.sql.ddl.DdlExecutor;
-import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.execute.Evaluator;
-import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.StatementMemory;
-import dev.mainstay.sql.execute.expression.Evaluators;
-import dev.mainstay.sql.execute.node.Executor;
+import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.TypeKind;
-import dev.mainstay.sql.memory.BoundedCache;
-import dev.mainstay.sql.memory.HeapUser;
-import dev.mainstay.sql.parse.NormalizedStatement;
-import dev.mainstay.sql.parse.Parser;
+import dev.mainstay.sql.plan.ParameterSensitivity;
 import dev.mainstay.sql.plan.Planner;
-import dev.mainstay.sql.plan.explain.Explain;
-import dev.mainstay.sql.plan.explain.ExplainOptions;
 import dev.mainstay.sql.plan.tree.Plan;
-import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.sequence.SequenceAllocator;
-import dev.mainstay.sql.sequence.SessionSequences;
-import dev.mainstay.sql.service.Cluster;
-import dev.mainstay.sql.service.EngineServices;
-import dev.mainstay.sql.session.Engine;
+import dev.mainstay.sql.routine.SqlFunctionInliner;
+import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.StatementSource;
-import dev.mainstay.sql.system.SystemCatalog;
-import dev.mainstay.sql.table.RowChangeTexts;
-import dev.mainstay.sql.table.StoredRewrite;
-import dev.mainstay.sql.table.StoredSizes;
-import dev.mainstay.sql.table.StoredTables;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.type.PgType;
-import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Collection;
-import dev.mainstay.sql.session.Engine.StatementContext;
-import java.util.function.Consumer;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Analyzes and plans statements, and chooses between the generic plan and a custom plan for each
 /// run, like PostgreSQL's `GetCachedPlan`. Thread-safe.
 final class StatementPlanner {
-private final TableAccess tables;
+    private final TableAccess tables;
 
-StatementPlanner(TableAccess tables) {
-this.tables = tables;
-}
+    StatementPlanner(TableAccess tables) {
+        this.tables = tables;
+    }
 
-/// Makes the generic plan, which suits all parameter values and all roles.
+    /// Makes the generic plan, which suits all parameter values and all roles.
     PlannedStatement plan(
             StatementSource source,
             List<Integer> types,
@@ -109,34 +66,48 @@ this.tables = tables;
             throw e;
         }
         if (source.isCursor()) {
-query.fractionWanted = Double.parseDouble(work.env().setting("cursor_tuple_fraction"));
-}
-return plan(statement, query, analyzer.parameterTypes(), schemas, work.env());
-}
+            query.fractionWanted = Double.parseDouble(work.env().setting("cursor_tuple_fraction"));
+        }
+        return plan(statement, query, analyzer.parameterTypes(), schemas, work.env());
+    }
 
-private PlannedStatement plan(PreparableStmt statement, Query query, List<Integer> parameterTypes, Set<Integer> schemas, Env env) {
-var catalog = env.catalog();
-var columns = columns(Planner.columns(query), catalog);
-var accesses = new ArrayList<>(AccessControl.accesses(query, catalog));
-var inliner = new SqlFunctionInliner(catalog, env.formats());
-var context = new SessionPlanContext(env, tables, inliner, new Object[0]);
-try {
-inliner.expandFrom(query);
-var plan = Planner.plan(query, context);
-accesses.addAll(inliner.accesses());
-schemas.addAll(inliner.schemas());
-boolean hasParameters = !parameterTypes.isEmpty();
-return new PlannedStatement(
-plan, null, hasParameters ? query : null,
-hasParameters && ParameterSensitivity.isSensitive(plan, context.hasSkewedColumn()),
-parameterTypes, columns, List.copyOf(accesses), StatementLocks.of(accesses, catalog), List.copyOf(schemas), List.copyOf(inliner.routines()),
-StrictReadExemptions.needed(statement, query, plan, catalog), System.nanoTime());
-} catch (SqlException e) {
-// An interrupt must not be cached as the statement's plan.
-if (e.isInterrupt()) {
-throw e;
-}
-// An error such as 1/0, which PostgreSQL reports only at Bind.
+    private PlannedStatement plan(
+            PreparableStmt statement,
+            Query query,
+            List<Integer> parameterTypes,
+            Set<Integer> schemas,
+            Env env) {
+        var catalog = env.catalog();
+        var columns = columns(Planner.columns(query), catalog);
+        var accesses = new ArrayList<>(AccessControl.accesses(query, catalog));
+        var inliner = new SqlFunctionInliner(catalog, env.formats());
+        var context = new SessionPlanContext(env, tables, inliner, new Object[0]);
+        try {
+            inliner.expandFrom(query);
+            var plan = Planner.plan(query, context);
+            accesses.addAll(inliner.accesses());
+            schemas.addAll(inliner.schemas());
+            boolean hasParameters = !parameterTypes.isEmpty();
+            return new PlannedStatement(
+                    plan,
+                    null,
+                    hasParameters ? query : null,
+                    hasParameters
+                            && ParameterSensitivity.isSensitive(plan, context.hasSkewedColumn()),
+                    parameterTypes,
+                    columns,
+                    List.copyOf(accesses),
+                    StatementLocks.of(accesses, catalog),
+                    List.copyOf(schemas),
+                    List.copyOf(inliner.routines()),
+                    StrictReadExemptions.needed(statement, query, plan, catalog),
+                    System.nanoTime());
+        } catch (SqlException e) {
+            // An interrupt must not be cached as the statement's plan.
+            if (e.isInterrupt()) {
+                throw e;
+            }
+            // An error such as 1/0, which PostgreSQL reports only at Bind.
             return PlannedStatement.failed(
                     query.command, e, parameterTypes, columns, catalog.epoch());
         }
@@ -168,43 +139,44 @@ throw e;
         return type;
     }
 
+    /// Checks the current user's privileges, and returns the plan for a run with these arguments.
+    Plan.Statement planToRun(
+            PlannedStatement planned, @Nullable Object[] arguments, StatementContext work) {
+        var env = work.env();
+        check(planned.schemas(), planned.routines(), env);
+        AccessControl.check(
+                env.catalog(), env.session().backend().currentRole(), planned.accesses());
+        var generic = planned.usablePlan();
+        var query = planned.query();
+        if (query == null || !planned.usesCustomPlans(work.settings())) {
+            return generic;
+        }
+        // With constants for arguments, further functions may be inlined.
+        var inliner = new SqlFunctionInliner(env.catalog(), env.formats());
+        Plan.Statement custom;
+        try {
+            custom = Planner.plan(query, new SessionPlanContext(env, tables, inliner, arguments));
+        } catch (SqlException e) {
+            if (e.isInterrupt()) {
+                throw e;
+            }
+            // An error such as 1/$1 may stand in a branch that the statement never reaches.
+            return generic;
+        }
+        check(inliner.schemas(), inliner.routines(), env);
+        return custom;
+    }
 
-/// Checks the current user's privileges, and returns the plan for a run with these arguments.
-Plan.Statement planToRun(PlannedStatement planned, @Nullable Object[] arguments, StatementContext work) {
-var env = work.env();
-check(planned.schemas(), planned.routines(), env);
-AccessControl.check(env.catalog(), env.session().backend().currentRole(), planned.accesses());
-var generic = planned.usablePlan();
-var query = planned.query();
-if (query == null || !planned.usesCustomPlans(work.settings())) {
-return generic;
-}
-// With constants for arguments, further functions may be inlined.
-var inliner = new SqlFunctionInliner(env.catalog(), env.formats());
-Plan.Statement custom;
-try {
-custom = Planner.plan(query, new SessionPlanContext(env, tables, inliner, arguments));
-} catch (SqlException e) {
-if (e.isInterrupt()) {
-throw e;
-}
-// An error such as 1/$1 may stand in a branch that the statement never reaches.
-return generic;
-}
-check(inliner.schemas(), inliner.routines(), env);
-return custom;
-}
-
-private static void check(Collection<Integer> schemas, Collection<Integer> routines, Env env) {
-var catalog = env.catalog();
-for (int oid : routines) {
-var routine = catalog.routine(oid);
-if (routine != null) {
-AccessControl.checkExecute(catalog, env.session().backend().currentRole(), routine);
-}
-}
-for (int schema : schemas) {
-AccessControl.checkSchema(env, catalog, schema);
-}
-}
+    private static void check(Collection<Integer> schemas, Collection<Integer> routines, Env env) {
+        var catalog = env.catalog();
+        for (int oid : routines) {
+            var routine = catalog.routine(oid);
+            if (routine != null) {
+                AccessControl.checkExecute(catalog, env.session().backend().currentRole(), routine);
+            }
+        }
+        for (int schema : schemas) {
+            AccessControl.checkSchema(env, catalog, schema);
+        }
+    }
 }

@@ -63,6 +63,12 @@ final class Round {
                 view();
             } else if (choice < 26) {
                 callInView();
+            } else if (choice < 28) {
+                indexScans();
+            } else if (choice < 32) {
+                setFunction();
+            } else if (choice < 35) {
+                scalarFunction();
             } else if (choice < 50) {
                 call();
             } else {
@@ -89,6 +95,77 @@ final class Round {
         for (int left = statement.isBound() && dice.percent(10) ? 7 : 0; left > 0; left--) {
             compare(statement.withText(Marks.withOtherParameters(dice, query.sql())));
         }
+    }
+
+    /// Reads one table by the conditions of an index, which the planner is made to prefer.
+    private void indexScans() {
+        var table = dice.pick(tables.all());
+        var source = Source.of(table, "a");
+        command("set enable_seqscan = off");
+        for (int left = source.indexes().isEmpty() ? 0 : 8; left > 0; left--) {
+            var condition =
+                    Sources.indexCondition(
+                            dice,
+                            dice.pick(source.indexes()),
+                            new Expressions(dice, source.columns()));
+            compare(
+                    new Statement(
+                            "select a.id from " + source.sql() + " where " + condition,
+                            Kind.QUERY,
+                            dice.percent(50)));
+        }
+        command("reset enable_seqscan");
+    }
+
+    /// Calls a set-returning SQL function, which can be inlined, for each row of a table.
+    private void setFunction() {
+        var small = tables.all().stream().filter(table -> table.rows < 100).toList();
+        var source = Source.of(dice.pick(small), "a");
+        var argument = new Expressions(dice, source.columns()).any();
+        var body =
+                new Selects(dice, small, List.of())
+                        .query(
+                                List.of(new Column("f.p", argument.type())),
+                                List.of(),
+                                dice.below(2));
+        var columns =
+                IntStream.range(0, body.types().size())
+                        .mapToObj(i -> "r" + i + " " + body.types().get(i).sql())
+                        .toList();
+        var definition =
+                "f(p %s) returns table (%s) stable"
+                        .formatted(argument.type().sql(), String.join(", ", columns));
+        var query =
+                "select a.id, r.* from %s %s join f(%s) r on true"
+                        .formatted(source.sql(), dice.oneOf("inner", "left"), argument.sql());
+        compare(throughFunction(definition, body.sql(), query));
+    }
+
+    private void scalarFunction() {
+        var source = Source.of(dice.pick(tables.all()), "a");
+        var arguments = dice.times(2, new Expressions(dice, source.columns())::any);
+        var first = new Column("f.p", arguments.getFirst().type());
+        var second = new Column("f.q", arguments.getLast().type());
+        var definition =
+                "f(p %s, q %s) returns bool %s"
+                        .formatted(
+                                first.type().sql(),
+                                second.type().sql(),
+                                dice.oneOf("", "stable", "strict"));
+        var body = "select " + new Expressions(dice, List.of(first, second)).predicate(1);
+        var call = "f(%s, %s)".formatted(arguments.getFirst().sql(), arguments.getLast().sql());
+        var query =
+                dice.oneOf("select a.id, %2$s from %1$s", "select a.id from %s where %s")
+                        .formatted(source.sql(), call);
+        compare(throughFunction(definition, body, query));
+    }
+
+    private static Statement throughFunction(String definition, String body, String query) {
+        return new Statement(
+                "create function %s language sql as $f$ %s $f$; %s; drop function f"
+                        .formatted(definition, body, query),
+                Kind.QUERY,
+                false);
     }
 
     /// Compares one call, with constants or with columns as its arguments.

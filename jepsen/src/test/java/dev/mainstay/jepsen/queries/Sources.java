@@ -219,13 +219,13 @@ final class Sources {
                             + ")";
         }
         if (!source.indexes().isEmpty() && dice.percent(45)) {
-            var first = indexCondition(dice.pick(source.indexes()), expressions);
+            var first = indexCondition(dice, dice.pick(source.indexes()), expressions);
             return dice.percent(85)
                     ? first
                     : "("
                             + first
                             + " or "
-                            + indexCondition(dice.pick(source.indexes()), expressions)
+                            + indexCondition(dice, dice.pick(source.indexes()), expressions)
                             + ")";
         }
         return dice.percent(20)
@@ -234,7 +234,7 @@ final class Sources {
     }
 
     /// Restricts the leading keys of an index, and mostly repeats the predicate of a partial index.
-    private String indexCondition(Table.Index index, Expressions expressions) {
+    static String indexCondition(Dice dice, Table.Index index, Expressions expressions) {
         var keys = index.keys().subList(0, dice.between(1, index.keys().size()));
         var parts = new ArrayList<String>();
         if (keys.size() > 1 && dice.percent(25)) {

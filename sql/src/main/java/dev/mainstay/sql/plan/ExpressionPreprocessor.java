@@ -18,19 +18,20 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
     private final QueryLevel level;
     private final NameScope scope;
 
-/// In the body of an inlined function, the preprocessed arguments of the call; else null.
-private final @Nullable List<Expr> callArguments;
+    /// In the body of an inlined function, the preprocessed arguments of the call; else null.
+    private final @Nullable List<Expr> callArguments;
 
     /// @param scope the scope in which the expressions were written: that of `level`, or of an
     ///   inner level whose expression is computed here
     ExpressionPreprocessor(QueryLevel level, NameScope scope) {
         this(level, scope, null);
-}
+    }
 
-private ExpressionPreprocessor(QueryLevel level, NameScope scope, @Nullable List<Expr> callArguments) {
-this.level = level;
-this.scope = scope;
-this.callArguments = callArguments;
+    private ExpressionPreprocessor(
+            QueryLevel level, NameScope scope, @Nullable List<Expr> callArguments) {
+        this.level = level;
+        this.scope = scope;
+        this.callArguments = callArguments;
     }
 
     @Override
@@ -38,8 +39,9 @@ this.callArguments = callArguments;
         return switch (expression) {
             case Expr.Var column -> column(column);
             case Expr.Param parameter when !parameter.isExecution() -> parameter(parameter);
-case Expr.FunctionCall call when BuiltInProcedures.of(call.function()) == null -> userFunction(call);
-case Expr.SubLink link -> new SubPlanPlanner(level, scope).plan(link, this);
+            case Expr.FunctionCall call when BuiltInProcedures.of(call.function()) == null ->
+                    userFunction(call);
+            case Expr.SubLink link -> new SubPlanPlanner(level, scope).plan(link, this);
             case Expr.AggregateCall call when call.levelsUp() > 0 -> outer(call, call.levelsUp());
             case Expr.Grouping call when call.levelsUp() > 0 -> outer(call, call.levelsUp());
             case Expr.Case choice -> CanonicalExpressions.at(0, foldCase(choice));
@@ -63,21 +65,21 @@ case Expr.SubLink link -> new SubPlanPlanner(level, scope).plan(link, this);
     }
 
     private Expr parameter(Expr.Param parameter) {
-if (callArguments != null) {
-return callArguments.get(parameter.number() - 1);
-}
-var value = level.planning.context.argument(parameter);
-return value == null ? withoutLocation(parameter) : value;
-}
+        if (callArguments != null) {
+            return callArguments.get(parameter.number() - 1);
+        }
+        var value = level.planning.context.argument(parameter);
+        return value == null ? withoutLocation(parameter) : value;
+    }
 
-private Expr userFunction(Expr.FunctionCall written) {
-var call = (Expr.FunctionCall) inner(written);
-var body = new ExpressionPreprocessor(level, scope, call.arguments());
-var inlined = level.planning.inlining.inline(call, true, body);
-return inlined == null ? withoutLocation(call) : inlined;
-}
+    private Expr userFunction(Expr.FunctionCall written) {
+        var call = (Expr.FunctionCall) inner(written);
+        var body = new ExpressionPreprocessor(level, scope, call.arguments());
+        var inlined = level.planning.inlining.inline(call, true, body);
+        return inlined == null ? withoutLocation(call) : inlined;
+    }
 
-/// Removes the text location. A volatile call gets a unique number instead, so that it equals
+    /// Removes the text location. A volatile call gets a unique number instead, so that it equals
     /// no other call.
     private Expr withoutLocation(Expr expression) {
         if (VolatilityCheck.isVolatileItself(expression)) {

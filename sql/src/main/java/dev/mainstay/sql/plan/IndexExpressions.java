@@ -47,31 +47,43 @@ record IndexExpressions(
     private static Expr read(BaseTable table, Relation relation, String text, int type) {
         var context = table.level.planning.context;
         var planning = table.level.planning;
-return inlined(planning, prepared(table.entry, context, context.read(relation, text, type, -1)), null);
-}
+        return inlined(
+                planning,
+                prepared(table.entry, context, context.read(relation, text, type, -1)),
+                null);
+    }
 
-/// Inlines SQL functions as in the query's own expressions, so that both still compare equal.
-///
-/// @param arguments in a function's body, the arguments of the call
-private static Expr inlined(PlannerState planning, Expr expression, @Nullable List<Expr> arguments) {
-if (expression instanceof Expr.Param parameter && arguments != null) {
-return arguments.get(parameter.number() - 1);
-}
-var inner = simplified(planning.context, ExprTree.map(expression, child -> inlined(planning, child, arguments)));
-var body = inner instanceof Expr.FunctionCall call ? planning.inlining.inline(call, false, own -> inlined(planning, own, call.arguments())) : null;
-return body == null ? inner : body;
-}
+    /// Inlines SQL functions as in the query's own expressions, so that both still compare equal.
+    ///
+    /// @param arguments in a function's body, the arguments of the call
+    private static Expr inlined(
+            PlannerState planning, Expr expression, @Nullable List<Expr> arguments) {
+        if (expression instanceof Expr.Param parameter && arguments != null) {
+            return arguments.get(parameter.number() - 1);
+        }
+        var inner =
+                simplified(
+                        planning.context,
+                        ExprTree.map(expression, child -> inlined(planning, child, arguments)));
+        var body =
+                inner instanceof Expr.FunctionCall call
+                        ? planning.inlining.inline(
+                                call, false, own -> inlined(planning, own, call.arguments()))
+                        : null;
+        return body == null ? inner : body;
+    }
 
     /// Simplifies an expression over one table, which gets the range table entry `entry`.
     static Expr prepared(int entry, PlanContext context, Expr expression) {
         if (expression instanceof Expr.Var column) {
             return new Expr.Var(entry, column.attribute(), column.type(), column.typmod(), 0, 0);
         }
-        return simplified(context, ExprTree.map(expression, child -> prepared(entry, context, child)));
-}
+        return simplified(
+                context, ExprTree.map(expression, child -> prepared(entry, context, child)));
+    }
 
-private static Expr simplified(PlanContext context, Expr node) {
-var canonical = CanonicalExpressions.at(0, node);
+    private static Expr simplified(PlanContext context, Expr node) {
+        var canonical = CanonicalExpressions.at(0, node);
         try {
             return Simplifier.simplify(context, canonical);
         } catch (SqlException e) {

@@ -1,75 +1,92 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.plan.tree.Plan;
-import dev.mainstay.sql.query.Expr;
-import java.util.List;
-import dev.mainstay.sql.plan.tree.PlanTree;
-import java.util.ArrayList;
 import dev.mainstay.sql.plan.tree.IndexCondition;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.plan.tree.PlanTree;
+import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import java.util.ArrayList;
+import java.util.List;
+
 /// Decides whether a statement is planned again for the parameter values of each run. PostgreSQL's
 /// counterpart is `choose_custom_plan`, which compares the costs of a session's earlier plans. Our
 /// plans are shared by all sessions, so the decision follows from the generic plan alone.
 public final class ParameterSensitivity {
-/// Roughly the cost of planning, for each scan. A plan that costs less is not worth improving.
-private static final double PLANNING_COST = 10;
+    /// Roughly the cost of planning, for each scan. A plan that costs less is not worth improving.
+    private static final double PLANNING_COST = 10;
 
-private ParameterSensitivity() {}
+    private ParameterSensitivity() {}
 
-/// Returns whether the parameters' values may lead to a much better plan than the generic one.
-///
-/// @param hasSkewedColumn see [PlanContext#noteSkewedColumn]
-public static boolean isSensitive(Plan.Statement generic, boolean hasSkewedColumn) {
-var roots = new ArrayList<>(generic.subPlans());
-roots.add(generic.root());
-var steps = new ArrayList<>(roots);
-for (int i = 0; i < steps.size(); i++) {
-steps.addAll(PlanTree.inputs(steps.get(i)));
-}
-var scans = steps.stream().filter(step -> PlanTree.inputs(step).isEmpty() && !(step instanceof Plan.Result)).toList();
-if (steps.stream().noneMatch(step -> usesParameter(step, generic)) || (scans.size() == 1 && isSettled(scans.getFirst(), steps))) {
-return false;
-}
-double threshold = PLANNING_COST * scans.size();
-// The cost under a LIMIT is only as good as the guess of how many rows pass the filter.
-return hasSkewedColumn
-|| roots.stream().anyMatch(root -> root.cost().total() > threshold)
-|| scans.stream().anyMatch(scan -> scan.cost().total() > threshold && filtersByParameter(scan));
-}
+    /// Returns whether the parameters' values may lead to a much better plan than the generic one.
+    ///
+    /// @param hasSkewedColumn see [PlanContext#noteSkewedColumn]
+    public static boolean isSensitive(Plan.Statement generic, boolean hasSkewedColumn) {
+        var roots = new ArrayList<>(generic.subPlans());
+        roots.add(generic.root());
+        var steps = new ArrayList<>(roots);
+        for (int i = 0; i < steps.size(); i++) {
+            steps.addAll(PlanTree.inputs(steps.get(i)));
+        }
+        var scans =
+                steps.stream()
+                        .filter(step ->
+                                PlanTree.inputs(step).isEmpty() && !(step instanceof Plan.Result))
+                        .toList();
+        if (steps.stream().noneMatch(step -> usesParameter(step, generic))
+                || (scans.size() == 1 && isSettled(scans.getFirst(), steps))) {
+            return false;
+        }
+        double threshold = PLANNING_COST * scans.size();
+        // The cost under a LIMIT is only as good as the guess of how many rows pass the filter.
+        return hasSkewedColumn
+                || roots.stream().anyMatch(root -> root.cost().total() > threshold)
+                || scans.stream()
+                        .anyMatch(scan ->
+                                scan.cost().total() > threshold && filtersByParameter(scan));
+    }
 
-/// Returns whether the only scan has all parameters in its bounds, and a LIMIT can stop it.
-private static boolean isSettled(Plan scan, List<Plan> steps) {
-return scan instanceof Plan.IndexScan
-&& !filtersByParameter(scan)
-&& steps.stream().noneMatch(step -> step instanceof Plan.Limit limit && limit.input().cost().startup() > scan.cost().startup());
-}
+    /// Returns whether the only scan has all parameters in its bounds, and a LIMIT can stop it.
+    private static boolean isSettled(Plan scan, List<Plan> steps) {
+        return scan instanceof Plan.IndexScan
+                && !filtersByParameter(scan)
+                && steps.stream()
+                        .noneMatch(step ->
+                                step instanceof Plan.Limit limit
+                                        && limit.input().cost().startup() > scan.cost().startup());
+    }
 
-private static boolean filtersByParameter(Plan step) {
-return switch (step) {
-case Plan.SeqScan scan -> scan.filter() != null && hasParameter(scan.filter());
-case Plan.IndexScan scan -> {
-// The filter repeats a row comparison that bounds the scan.
-boolean hasRowBound = scan.range().stream().anyMatch(IndexCondition.RowComparison.class::isInstance);
-yield Simplifier.conjuncts(scan.filter()).stream().anyMatch(part -> hasParameter(part) && !(hasRowBound && part instanceof Expr.RowCompare));
-}
-default -> false;
-};
-}
+    private static boolean filtersByParameter(Plan step) {
+        return switch (step) {
+            case Plan.SeqScan scan -> scan.filter() != null && hasParameter(scan.filter());
+            case Plan.IndexScan scan -> {
+                // The filter repeats a row comparison that bounds the scan.
+                boolean hasRowBound =
+                        scan.range().stream()
+                                .anyMatch(IndexCondition.RowComparison.class::isInstance);
+                yield Simplifier.conjuncts(scan.filter()).stream()
+                        .anyMatch(part ->
+                                hasParameter(part)
+                                        && !(hasRowBound && part instanceof Expr.RowCompare));
+            }
+            default -> false;
+        };
+    }
 
-/// Returns whether a step has a parameter other than in the values that the statement produces.
-private static boolean usesParameter(Plan step, Plan.Statement statement) {
-if (step instanceof Plan.Modify
-|| step instanceof Plan.ValuesScan
-|| step instanceof Plan.Result
-|| (step instanceof Plan.Project && step.equals(statement.root()))) {
-return false;
-}
-boolean[] isUsed = {false};
-PlanTree.expressions(step, expression -> isUsed[0] |= hasParameter(expression));
-return isUsed[0];
-}
+    /// Returns whether a step has a parameter other than in the values that the statement produces.
+    private static boolean usesParameter(Plan step, Plan.Statement statement) {
+        if (step instanceof Plan.Modify
+                || step instanceof Plan.ValuesScan
+                || step instanceof Plan.Result
+                || (step instanceof Plan.Project && step.equals(statement.root()))) {
+            return false;
+        }
+        boolean[] isUsed = {false};
+        PlanTree.expressions(step, expression -> isUsed[0] |= hasParameter(expression));
+        return isUsed[0];
+    }
 
-private static boolean hasParameter(Expr expression) {
-return ExprTree.contains(expression, part -> part instanceof Expr.Param p && !p.isExecution());
-}
+    private static boolean hasParameter(Expr expression) {
+        return ExprTree.contains(
+                expression, part -> part instanceof Expr.Param p && !p.isExecution());
+    }
 }

@@ -28,19 +28,19 @@ public interface PlanContext {
     }
 
     /// Returns the value of a statement's parameter if the plan is for one run only, else null.
-default Expr.@Nullable Const argument(Expr.Param parameter) {
-return null;
-}
+    default Expr.@Nullable Const argument(Expr.Param parameter) {
+        return null;
+    }
 
-/// Returns the expression that a SQL function computes, in which `$1` is the first argument, or
-/// null if the function must be called.
-///
-/// @param isCalled false for an index's expression, whose functions need no privileges
-default @Nullable Expr functionBody(Expr.FunctionCall call, boolean isCalled) {
-return null;
-}
+    /// Returns the expression that a SQL function computes, in which `$1` is the first argument, or
+    /// null if the function must be called.
+    ///
+    /// @param isCalled false for an index's expression, whose functions need no privileges
+    default @Nullable Expr functionBody(Expr.FunctionCall call, boolean isCalled) {
+        return null;
+    }
 
-/// Tells the session that the plan has guessed how common a value of a skewed column is.
+    /// Tells the session that the plan has guessed how common a value of a skewed column is.
     default void noteSkewedColumn() {}
 
     /// Analyzes SQL from a table's descriptor: a check, a generated column, or an index's

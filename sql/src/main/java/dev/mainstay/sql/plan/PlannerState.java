@@ -15,7 +15,7 @@ final class PlannerState {
     final List<Plan> subPlans = new ArrayList<>();
     final List<Integer> relations = new ArrayList<>();
     final Costs costs;
-final FunctionInlining inlining;
+    final FunctionInlining inlining;
 
     /// Whether any query of the statement has a locking clause.
     boolean locksRows;
@@ -31,7 +31,7 @@ final FunctionInlining inlining;
     PlannerState(PlanContext context) {
         this.context = context;
         this.costs = new Costs(context);
-this.inlining = new FunctionInlining(context);
+        this.inlining = new FunctionInlining(context);
     }
 
     int newParameter() {

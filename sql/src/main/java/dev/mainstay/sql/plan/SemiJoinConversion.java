@@ -50,7 +50,7 @@ final class SemiJoinConversion {
         return parts;
     }
 
-    private static List<Expr> parts(Expr condition, List<Expr> to) {
+    static List<Expr> parts(Expr condition, List<Expr> to) {
         if (condition instanceof Expr.Bool e && e.kind() == Expr.BoolKind.AND) {
             e.arguments().forEach(part -> parts(part, to));
         } else {
@@ -107,8 +107,8 @@ final class SemiJoinConversion {
     }
 
     /// Returns whether FROM and WHERE alone decide if the query has a row. DISTINCT, ORDER BY and
-    /// the select list do not matter.
-    private static boolean isOnlyWhere(Query query) {
+    /// the select list do not matter, and neither does `LIMIT 1`.
+    static boolean isOnlyWhere(Query query) {
         return query.command == Query.Command.SELECT
                 && query.setOperation == null
                 && !query.hasAggregates
@@ -117,9 +117,18 @@ final class SemiJoinConversion {
                 && query.groupingSets.isEmpty()
                 && query.having == null
                 && query.offset == null
-                && query.limit == null
+                && (query.limit == null || isPositive(query.limit))
                 && query.rowMarks.isEmpty()
                 && query.ctes.isEmpty();
+    }
+
+    private static boolean isPositive(Expr limit) {
+        if (limit instanceof Expr.FunctionCall cast && cast.form() == Expr.Form.IMPLICIT_CAST) {
+            return cast.arguments().size() == 1 && isPositive(cast.arguments().getFirst());
+        }
+        return limit instanceof Expr.Const known
+                && known.value() instanceof Number count
+                && count.longValue() > 0;
     }
 
     private @Nullable JoinTree any(

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.query.Expr;
@@ -32,6 +33,11 @@ final class Simplifier {
                     when e.kind() == OperatorForm.PLAIN
                             && (e.operator() == BOOL_EQUAL || e.operator() == BOOL_UNEQUAL) ->
                     booleanEquality(context, e);
+            case Expr.OperatorCall e
+                    when e.kind() == OperatorForm.IS_DISTINCT_FROM
+                            && e.arguments().getLast() instanceof Expr.Const known
+                            && known.value() == null ->
+                    simplify(context, new Expr.NullTest(e.arguments().getFirst(), true, false, 0));
             case Expr.OperatorCall e ->
                     e.kind() == OperatorForm.PLAIN
                             ? call(context, e, e.function(), e.arguments())
@@ -41,7 +47,7 @@ final class Simplifier {
             case Expr.CoerceViaText e -> folded(context, e, List.of(e.argument()));
             case Expr.CoerceArray e -> folded(context, e, List.of(e.argument()));
             case Expr.Field e -> folded(context, e, List.of(e.row()));
-case Expr.ArrayOf e -> folded(context, e, e.elements());
+            case Expr.ArrayOf e -> folded(context, e, e.elements());
             case Expr.Relabel e ->
                     e.argument() instanceof Expr.Const known
                             ? new Expr.Const(e.type(), e.typmod(), known.value(), 0)
@@ -190,6 +196,7 @@ case Expr.ArrayOf e -> folded(context, e, e.elements());
                 yield e.kind() == Expr.BoolKind.AND ? disjunction(parts) : conjunction(parts);
             }
             case Expr.OperatorCall e -> negatedOperator(e);
+            case Expr.ScalarArrayCall e -> negatedArrayCall(e);
             case Expr.NullTest e ->
                     e.isRow()
                             ? new Expr.Bool(Expr.BoolKind.NOT, List.of(e), 0)
@@ -197,6 +204,20 @@ case Expr.ArrayOf e -> folded(context, e, e.elements());
             case Expr.BooleanTest e -> new Expr.BooleanTest(e.argument(), e.value(), !e.isNot(), 0);
             default -> new Expr.Bool(Expr.BoolKind.NOT, List.of(condition), 0);
         };
+    }
+
+    /// `NOT (x <> ALL (a))` is `x = ANY (a)`.
+    private static Expr negatedArrayCall(Expr.ScalarArrayCall call) {
+        var negator = BuiltInOperators.of(BuiltInOperators.get(call.operator()).negator());
+        return negator == null
+                ? new Expr.Bool(Expr.BoolKind.NOT, List.of(call), 0)
+                : new Expr.ScalarArrayCall(
+                        negator.oid(),
+                        negator.function(),
+                        !call.isAll(),
+                        call.scalar(),
+                        call.array(),
+                        0);
     }
 
     private static Expr negatedOperator(Expr.OperatorCall condition) {

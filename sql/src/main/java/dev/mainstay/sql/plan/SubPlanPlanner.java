@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.OperatorForm;
@@ -10,6 +11,12 @@ import org.jspecify.annotations.Nullable;
 /// whenever its value is needed, unless its parameters are unchanged since the last run.
 final class SubPlanPlanner {
 
+    /// An EXISTS that costs less for each outer row is not worth a hash table.
+    private static final double HASHED_EXISTS_COST_MIN = 2;
+
+    /// The hash table of an EXISTS cannot spill, so it is only for so many estimated rows.
+    private static final double HASHED_EXISTS_ROWS_MAX = 200_000;
+
     private final QueryLevel level;
     private final NameScope scope;
 
@@ -19,6 +26,34 @@ final class SubPlanPlanner {
     }
 
     Expr plan(Expr.SubLink link, ExpressionPreprocessor preprocessor) {
+        var planned = subPlan(link, preprocessor);
+        var hashed =
+                link.kind() == Expr.SubLinkKind.EXISTS ? hashed(link, planned, preprocessor) : null;
+        return hashed == null ? planned : new Expr.BooleanTest(hashed, true, false, 0);
+    }
+
+    /// Plans a correlated EXISTS as a hashed IN, if no index makes its runs much cheaper than that.
+    private Expr.@Nullable SubPlan hashed(
+            Expr.SubLink link, Expr.SubPlan correlated, ExpressionPreprocessor preprocessor) {
+        double each = cost(correlated).total();
+        var in =
+                correlated.isVolatile() || each < HASHED_EXISTS_COST_MIN
+                        ? null
+                        : ExistsAsIn.of(link.query());
+        var planned = in == null ? null : subPlan(in, preprocessor);
+        return planned != null
+                        && planned.isHashed()
+                        && cost(planned).total() < 2 * each
+                        && cost(planned).rows() <= HASHED_EXISTS_ROWS_MAX
+                ? planned
+                : null;
+    }
+
+    private Plan.Cost cost(Expr.SubPlan subPlan) {
+        return level.planning.subPlans.get(subPlan.plan()).cost();
+    }
+
+    private Expr.SubPlan subPlan(Expr.SubLink link, ExpressionPreprocessor preprocessor) {
         var test = preprocessor.optional(link.test());
         boolean isNested =
                 link.kind() == Expr.SubLinkKind.ARRAY

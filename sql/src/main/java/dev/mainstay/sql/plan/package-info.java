@@ -23,7 +23,8 @@
 /// - Expressions: [Simplifier], [OrFactoring], [ImplicitConversion], [VolatilityCheck],
 ///   [Strictness], [PredicateImplication], [OperatorFamilies], [QueryWalk], [TableReferences].
 /// - Subqueries: [SubPlanPlanner], [CtePlanner], [SetOperationPlanner], [Pushdown],
-///   [PushedCondition], [LateralChecks], [Expansion], [SubqueryPaths].
+///   [PushedCondition], [LateralChecks], [Expansion], [SubqueryPaths], [ExistsAsIn].
+/// - Parameters and SQL functions: [ParameterSensitivity], [FunctionInlining].
 /// - Scans: [FromPlanner], [ScanPlanner], [BaseTable], [IndexExpressions], [IndexMatcher],
 ///   [IndexUse], [IndexBoundValues], [LikePrefix], [OrPaths], [SystemScanKeys].
 /// - Joins: [Clause], [EquivalenceClass], [EquivalenceClasses], [OuterJoin], [JoinRules],

@@ -116,5 +116,6 @@ public interface Backend {
             long preparedMicros,
             List<Integer> types,
             boolean isFromSql,
-            long genericPlans, long customPlans) {}
+            long genericPlans,
+            long customPlans) {}
 }

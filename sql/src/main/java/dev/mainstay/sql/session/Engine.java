@@ -151,11 +151,11 @@ public interface Engine {
         long catalogEpoch();
 
         /// Whether each run is planned again for its parameter values.
-default boolean usesCustomPlans(SessionSettings settings) {
-return false;
-}
+        default boolean usesCustomPlans(SessionSettings settings) {
+            return false;
+        }
 
-/// Whether the tables may have grown so much since planning that another plan is better.
+        /// Whether the tables may have grown so much since planning that another plan is better.
         default boolean isOutdated() {
             return false;
         }

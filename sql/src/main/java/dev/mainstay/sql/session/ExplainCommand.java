@@ -55,8 +55,11 @@ final class ExplainCommand {
             throw SqlException.unsupported("EXPLAIN " + CommandTag.of(statement.query()));
         }
         if (isRun(statement) && !prepared.isReadOnly()) {
-            var query = statement.query() instanceof SessionStmt.ExecuteStmt ? compiled.source().statement() : statement.query();
-context.block.checkWritable(CommandTag.of(query));
+            var query =
+                    statement.query() instanceof SessionStmt.ExecuteStmt
+                            ? compiled.source().statement()
+                            : statement.query();
+            context.block.checkWritable(CommandTag.of(query));
         }
         var rows = new ArrayList<@Nullable Object[]>();
         for (var line : context.engine().explain(statement, prepared, arguments, context.work())) {

@@ -1,9 +1,9 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Backend;
+import dev.mainstay.sql.setting.SessionSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,20 +20,21 @@ final class NamedStatements {
         final boolean isFromSql;
         CompiledStatement compiled;
         private long genericPlans;
-private long customPlans;
+        private long customPlans;
 
         private Named(CompiledStatement compiled, boolean isFromSql) {
             this.compiled = compiled;
-            this.isFromSql = isFromSql; }
+            this.isFromSql = isFromSql;
+        }
 
-void countRun(SessionSettings settings) {
-var prepared = compiled.prepared();
-if (prepared != null && prepared.usesCustomPlans(settings)) {
-customPlans++;
-} else {
-genericPlans++;
-}
-}
+        void countRun(SessionSettings settings) {
+            var prepared = compiled.prepared();
+            if (prepared != null && prepared.usesCustomPlans(settings)) {
+                customPlans++;
+            } else {
+                genericPlans++;
+            }
+        }
     }
 
     private final Map<String, Named> byName = new HashMap<>();
@@ -86,7 +87,8 @@ genericPlans++;
                             named.preparedMicros,
                             named.compiled.parameterTypes(),
                             named.isFromSql,
-                            named.genericPlans, named.customPlans);
+                            named.genericPlans,
+                            named.customPlans);
                 })
                 .toList();
     }

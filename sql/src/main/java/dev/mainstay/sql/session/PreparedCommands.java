@@ -1,6 +1,5 @@
 package dev.mainstay.sql.session;
 
-import org.jspecify.annotations.Nullable;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.SessionStmt.DeallocateStmt;
@@ -12,6 +11,7 @@ import dev.mainstay.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Executes PREPARE, EXECUTE and DEALLOCATE.
 final class PreparedCommands {
@@ -51,11 +51,14 @@ final class PreparedCommands {
     }
 
     RunningStatement execute(ExecuteStmt statement, StatementSource source) {
-return bind(statement, source, dispatcher::start);
-}
+        return bind(statement, source, dispatcher::start);
+    }
 
-/// Evaluates the arguments of EXECUTE, and passes them with the prepared statement to `runner`.
-RunningStatement bind(ExecuteStmt statement, StatementSource source, BiFunction<CompiledStatement, @Nullable Object[], RunningStatement> runner) {
+    /// Evaluates the arguments of EXECUTE, and passes them with the prepared statement to `runner`.
+    RunningStatement bind(
+            ExecuteStmt statement,
+            StatementSource source,
+            BiFunction<CompiledStatement, @Nullable Object[], RunningStatement> runner) {
         var named = context.statements.get(statement.name());
         if (!statement.params().stream().allMatch(Expression.AConst.class::isInstance)) {
             // The arguments may read anything.

@@ -49,7 +49,7 @@ final class StatementCompiler {
         var columns =
                 switch (source.statement()) {
                     case ExplainStmt explain -> ExplainCommand.columns(explain);
-case WaitStmt _ -> WaitCommand.COLUMNS;
+                    case WaitStmt _ -> WaitCommand.COLUMNS;
                     case VariableShowStmt show -> SettingCommands.columns(show);
                     case ExecuteStmt execute ->
                             context.statements.get(execute.name()).compiled.columns();

@@ -170,15 +170,21 @@ final class StatementDispatcher {
         };
     }
 
-    private RunningStatement explain(SessionStmt.ExplainStmt statement, CompiledStatement compiled, @Nullable Object[] arguments) {
-if (!(statement.query() instanceof SessionStmt.ExecuteStmt execute)) {
-return explain.run(statement, compiled, arguments);
-}
-context.beginStatement(true);
-return prepared.bind(execute, compiled.source(), (named, values) -> explain.run(statement, named, values));
-}
+    private RunningStatement explain(
+            SessionStmt.ExplainStmt statement,
+            CompiledStatement compiled,
+            @Nullable Object[] arguments) {
+        if (!(statement.query() instanceof SessionStmt.ExecuteStmt execute)) {
+            return explain.run(statement, compiled, arguments);
+        }
+        context.beginStatement(true);
+        return prepared.bind(
+                execute,
+                compiled.source(),
+                (named, values) -> explain.run(statement, named, values));
+    }
 
-/// Executes a DDL or maintenance statement, after which the cached catalog is outdated.
+    /// Executes a DDL or maintenance statement, after which the cached catalog is outdated.
     private RunningStatement define(CompiledStatement compiled) {
         var statement = compiled.source().statement();
         var tag = CommandTag.of(statement);

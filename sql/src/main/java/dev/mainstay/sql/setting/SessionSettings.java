@@ -335,7 +335,9 @@ public final class SessionSettings {
             long idleSessionMillis,
             long idleInTransactionMillis,
             long workMemoryBytes,
-            String planner, String planCacheMode, Formats texts) {}
+            String planner,
+            String planCacheMode,
+            Formats texts) {}
 
     public Limits limits() {
         var known = limits;
@@ -348,7 +350,9 @@ public final class SessionSettings {
                             number("idle_session_timeout"),
                             number("idle_in_transaction_session_timeout"),
                             number("work_mem") * KILOBYTE,
-                            planner(), get("plan_cache_mode"), texts());
+                            planner(),
+                            get("plan_cache_mode"),
+                            texts());
             limits = known;
         }
         return known;
