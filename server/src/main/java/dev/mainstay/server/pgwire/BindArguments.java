@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.BoundArguments;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.ValueLimit;
 import org.jspecify.annotations.Nullable;
 
 /// The parameter values of a Bind message. They are decoded only once their types are known.
@@ -37,6 +38,8 @@ final class BindArguments implements BoundArguments {
         byte[] @Nullable [] values = new byte[count] @Nullable [];
         for (int i = 0; i < count; i++) {
             int length = in.getInt();
+            // The text form of a bytea has two digits for each byte, behind `\x`.
+            ValueLimit.checkStorable(format(formats, i) == 0 ? (length - 1L) / 2 : length);
             values[i] = length == -1 ? null : in.getBytes(length);
         }
         return new BindArguments(portal, encoding, formats, values);
@@ -50,6 +53,10 @@ final class BindArguments implements BoundArguments {
         return formats;
     }
 
+    private static int format(short[] formats, int index) {
+        return formats.length == 0 ? 0 : formats[formats.length == 1 ? 0 : index];
+    }
+
     @Override
     public int count() {
         return values.length;
@@ -61,7 +68,7 @@ final class BindArguments implements BoundArguments {
         if (value == null) {
             return null;
         }
-        int format = formats.length == 0 ? 0 : formats[formats.length == 1 ? 0 : index];
+        int format = format(formats, index);
         try {
             return switch (format) {
                 case 0 -> type.codec().parse(encoding.decodeValue(value), -1, texts);

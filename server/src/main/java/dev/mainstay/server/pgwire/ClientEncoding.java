@@ -2,6 +2,7 @@ package dev.mainstay.server.pgwire;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.memory.CheckedText;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.setting.ClientEncodings;
 import java.nio.ByteBuffer;
@@ -23,7 +24,7 @@ record ClientEncoding(String name, Charset charset) {
     }
 
     String decode(byte[] bytes, int from, int length) {
-        var text = new String(bytes, from, length, charset);
+        var text = CheckedText.decode(bytes, from, length, charset);
         if (text.indexOf(REPLACEMENT) >= 0) {
             check(bytes, from, length);
         }
@@ -45,9 +46,7 @@ record ClientEncoding(String name, Charset charset) {
 
     private void check(byte[] bytes, int from, int length) {
         var input = ByteBuffer.wrap(bytes, from, length);
-        var decoder = charset.newDecoder();
-        var result = decoder.decode(input, CharBuffer.allocate(length + 1), true);
-        if (result.isError()) {
+        if (CheckedText.hasError(input, charset)) {
             int bad = input.position();
             int shown = Math.min(characterLength(bytes[bad]), from + length - bad);
             var hex = new StringBuilder();
@@ -77,10 +76,10 @@ record ClientEncoding(String name, Charset charset) {
     }
 
     byte[] encode(String text) {
-        NodeHeap.OF_PROCESS.need(text.length());
         if (charset.equals(StandardCharsets.UTF_8)) {
-            return text.getBytes(StandardCharsets.UTF_8);
+            return CheckedText.encode(text, charset);
         }
+        NodeHeap.OF_PROCESS.need(text.length(), 2);
         try {
             var buffer = charset.newEncoder().encode(CharBuffer.wrap(text));
             var bytes = new byte[buffer.remaining()];

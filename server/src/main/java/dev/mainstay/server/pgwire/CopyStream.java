@@ -1,11 +1,13 @@
 package dev.mainstay.server.pgwire;
 
+import dev.mainstay.sql.copy.ByteSlices;
 import dev.mainstay.sql.copy.CopySink;
 import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The COPY sub-protocol: CopyInResponse, CopyOutResponse, CopyData and CopyDone.
@@ -120,6 +122,13 @@ final class CopyStream {
         @Override
         public void write(byte[] bytes, int from, int length) {
             out.begin('d').put(bytes, from, length);
+            finish(out);
+        }
+
+        @Override
+        public void write(List<ByteSlices> row) {
+            out.begin('d');
+            row.forEach(out::put);
             finish(out);
         }
 

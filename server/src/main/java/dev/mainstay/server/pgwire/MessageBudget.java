@@ -8,7 +8,6 @@ final class MessageBudget {
     private static final int ATTEMPTS = 100;
     private static final int PAUSE_MILLIS = 10;
 
-    private final long messageMax;
     private final long totalMax;
     private final BooleanSupplier eviction;
 
@@ -17,15 +16,15 @@ final class MessageBudget {
 
     /// @param eviction closes a stalled connection that holds a reservation; returns false if there
     ///   is none
-    MessageBudget(long messageMax, long totalMax, BooleanSupplier eviction) {
-        this.messageMax = messageMax;
+    MessageBudget(long totalMax, BooleanSupplier eviction) {
+
         this.totalMax = totalMax;
         this.eviction = eviction;
     }
 
     /// Reserves memory; returns false if there is not enough, even after an eviction.
     boolean reserve(long bytes) {
-        if (bytes > messageMax) {
+        if (bytes > totalMax) {
             return false;
         }
         for (int i = 0; i < ATTEMPTS; i++) {

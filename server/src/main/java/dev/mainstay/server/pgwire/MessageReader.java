@@ -6,10 +6,14 @@ import dev.mainstay.sql.memory.NodeHeap;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /// Reads the client's messages one at a time, then field by field. A message that is too short or
 /// too long for its fields is error 08P01.
+///
+/// A large Bind message is received only as its fields are read. So each parameter goes straight
+/// into an array of its own, and one that is too large is refused before it takes memory.
 final class MessageReader {
 
     private static final int INITIAL = 8 << 10;
@@ -34,7 +38,10 @@ final class MessageReader {
 
     /// The bytes reserved in the budget for the current message. Volatile: read by connections that
     /// need memory.
-    private volatile int reserved;
+    private volatile long reserved;
+
+    /// The bytes of a large Bind message that lie beyond `limit`.
+    private int unread;
 
     private boolean isStreaming;
     private int type;
@@ -101,6 +108,10 @@ final class MessageReader {
             isStreaming = false;
             skip(limit - at);
         }
+        if (unread > 0) {
+            skip(unread);
+            unread = 0;
+        }
         if (next == end && !read()) {
             return -1;
         }
@@ -111,19 +122,14 @@ final class MessageReader {
         if (length < 0 || length > messageMax) {
             throw new ProtocolViolation("invalid message length");
         }
+        if (length > KEPT_MAX && type == 'B') {
+            take(0);
+            unread = length;
+            return type;
+        }
         if (length > KEPT_MAX) {
-            if (!budget.reserve(length)) {
-                skip(length);
-                throw new SqlException(SqlState.OUT_OF_MEMORY, "out of memory")
-                        .withDetail(
-                                "A message of "
-                                        + length
-                                        + " bytes is more than there is room"
-                                        + " for.");
-            }
-            reserved = length;
             try {
-                NodeHeap.OF_PROCESS.need(length, COPIES);
+                reserve(length, COPIES);
             } catch (SqlException e) {
                 release();
                 skip(length);
@@ -132,6 +138,17 @@ final class MessageReader {
         }
         take(length);
         return type;
+    }
+
+    /// Reserves memory for the current message, or fails with 53200.
+    private void reserve(int bytes, int copies) {
+        long total = reserved + bytes;
+        if (!budget.reserve(bytes)) {
+            throw NodeHeap.outOfMemory(
+                    "A message of %d bytes is more than there is room for.".formatted(total));
+        }
+        reserved = total;
+        NodeHeap.OF_PROCESS.need(bytes, copies);
     }
 
     /// Returns the type of the current message, even if [#readMessage] refused it.
@@ -206,13 +223,18 @@ final class MessageReader {
         if (reserved > 0) {
             budget.release(reserved);
             reserved = 0;
-            if (buffer.length > KEPT_MAX && end - next <= INITIAL) {
-                var small = new byte[INITIAL];
-                System.arraycopy(buffer, next, small, 0, end - next);
-                buffer = small;
-                end -= next;
-                next = 0;
-            }
+            shrink();
+        }
+    }
+
+    /// Gives up a large buffer. The current message must not be read any further.
+    private void shrink() {
+        if (buffer.length > KEPT_MAX && end - next <= INITIAL) {
+            var small = new byte[INITIAL];
+            System.arraycopy(buffer, next, small, 0, end - next);
+            buffer = small;
+            end -= next;
+            next = 0;
         }
     }
 
@@ -238,14 +260,19 @@ final class MessageReader {
             end = kept;
         }
         while (end - next < length) {
-            waiting.begin();
-            int count = stream.read(buffer, end, buffer.length - end);
-            waiting.end();
-            if (count < 0) {
-                throw new EOFException();
-            }
-            end += count;
+            end += await(buffer, end);
         }
+    }
+
+    /// Waits for the client's next bytes, and returns how many it has put into the array.
+    private int await(byte[] into, int from) throws IOException {
+        waiting.begin();
+        int count = stream.read(into, from, into.length - from);
+        waiting.end();
+        if (count < 0) {
+            throw new EOFException();
+        }
+        return count;
     }
 
     private boolean read() throws IOException {
@@ -263,8 +290,45 @@ final class MessageReader {
 
     private void need(int bytes) {
         if (limit - at < bytes) {
+            receive(bytes - (limit - at));
+        }
+    }
+
+    /// Moves `limit` over more bytes of a large Bind message.
+    private void receive(int bytes) {
+        if (bytes > unread) {
             throw violation("insufficient data left in message");
         }
+        next = at;
+        unread -= bytes;
+        try {
+            take(limit - at + bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Receives a field of a large Bind message into an array of its own.
+    private byte[] receiveField(int length) {
+        if (length > unread) {
+            throw violation("insufficient data left in message");
+        }
+        reserve(length, 1);
+        var field = new byte[length];
+        int filled = Math.min(length, end - next);
+        System.arraycopy(buffer, next, field, 0, filled);
+        next += filled;
+        at = next;
+        limit = next;
+        unread -= length;
+        try {
+            while (filled < length) {
+                filled += await(field, filled);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return field;
     }
 
     static SqlException violation(String message) {
@@ -292,6 +356,9 @@ final class MessageReader {
         if (length < 0) {
             throw violation("insufficient data left in message");
         }
+        if (unread > 0 && at == limit) {
+            return receiveField(length);
+        }
         need(length);
         at += length;
         return Arrays.copyOfRange(buffer, at - length, at);
@@ -307,22 +374,24 @@ final class MessageReader {
 
     /// Reads a zero-terminated string.
     String getText(ClientEncoding encoding) {
-        int zero = at;
-        while (zero < limit && buffer[zero] != 0) {
-            zero++;
-        }
-        if (zero == limit) {
-            throw violation("invalid string in message");
-        }
-        int from = at;
-        at = zero + 1;
-        return encoding.decode(buffer, from, zero - from);
+        int length = 0;
+        do {
+            if (at + length == limit) {
+                if (unread == 0 || length == INITIAL) {
+                    throw violation("invalid string in message");
+                }
+                receive(1);
+            }
+        } while (buffer[at + length++] != 0);
+        at += length;
+        return encoding.decode(buffer, at - length, length - 1);
     }
 
-    /// Checks that the message was read to its end.
+    /// Checks that the message was read to its end, and lets its bytes be collected.
     void finish() {
-        if (at != limit) {
+        if (at != limit || unread > 0) {
             throw violation("invalid message format");
         }
+        shrink();
     }
 }

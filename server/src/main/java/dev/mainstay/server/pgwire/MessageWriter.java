@@ -1,5 +1,6 @@
 package dev.mainstay.server.pgwire;
 
+import dev.mainstay.sql.copy.ByteSlices;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.io.IOException;
@@ -30,7 +31,7 @@ final class MessageWriter {
     /// A large value that is sent without copying.
     ///
     /// @param at its offset in the buffer
-    private record Piece(int at, byte[] bytes) {}
+    private record Piece(int at, ByteSlices bytes) {}
 
     MessageWriter(OutputStream stream, ClientWaitTimer waiting) {
         this.stream = stream;
@@ -128,8 +129,13 @@ final class MessageWriter {
         if (bytes.length < FULL || message < 0) {
             return put(bytes, 0, bytes.length);
         }
+        return put(ByteSlices.of(bytes));
+    }
+
+    /// Appends a large value to the current message.
+    MessageWriter put(ByteSlices bytes) {
         pieces.add(new Piece(end, bytes));
-        pieceBytes += bytes.length;
+        pieceBytes += bytes.length();
         return this;
     }
 
@@ -190,7 +196,9 @@ final class MessageWriter {
             int from = 0;
             for (var piece : pieces) {
                 stream.write(buffer, from, piece.at - from);
-                stream.write(piece.bytes);
+                for (var slices = piece.bytes.slices().get().iterator(); slices.hasNext(); ) {
+                    stream.write(slices.next());
+                }
                 from = piece.at;
             }
             stream.write(buffer, from, end - from);

@@ -43,8 +43,8 @@ public final class PgPort implements AutoCloseable {
     /// 2 MB, where the system could allocate a huge page at the first touch.
     private static final long STACK_BYTES = 1_900 << 10;
 
-    private static final long MESSAGE_MAX = 64L << 20;
-    private static final long MESSAGES_MAX = 128L << 20;
+    /// How much of the heap the large messages of all connections may take.
+    private static final long MESSAGES_MAX = Runtime.getRuntime().maxMemory() * 2 / 5;
 
     /// How long a client must stall before it may be evicted. A healthy one takes milliseconds.
     private static final long IDLE_NANOS = 5_000_000_000L;
@@ -55,8 +55,7 @@ public final class PgPort implements AutoCloseable {
     private final Sessions sessions;
     private final RemoteCancel remoteCancel;
     private final AuthConfig auth;
-    private final MessageBudget budget =
-            new MessageBudget(MESSAGE_MAX, MESSAGES_MAX, this::evictStalled);
+    private final MessageBudget budget = new MessageBudget(MESSAGES_MAX, this::evictStalled);
     private final Set<PgConnection> connections = ConcurrentHashMap.newKeySet();
     private final Map<Integer, PgConnection> byProcess = new ConcurrentHashMap<>();
     private final AtomicLong number = new AtomicLong();

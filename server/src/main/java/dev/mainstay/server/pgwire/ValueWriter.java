@@ -1,11 +1,13 @@
 package dev.mainstay.server.pgwire;
 
+import dev.mainstay.sql.copy.ByteSlices;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.TextSlices;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +66,13 @@ final class ValueWriter {
             MessageWriter out, PgType type, Object value, Formats texts, ClientEncoding encoding) {
         if (value instanceof Number number && isWhole(type)) {
             out.putDigits(number.longValue());
+            return;
+        }
+        var slices = TextSlices.of(type, value, texts);
+        if (slices != null) {
+            var large = ByteSlices.of(() -> slices.get().map(encoding::encode));
+            // A length beyond an `int` is refused when the message is finished.
+            out.putInt((int) large.length()).put(large);
             return;
         }
         var bytes = encoding.encode(type.codec().format(value, texts));

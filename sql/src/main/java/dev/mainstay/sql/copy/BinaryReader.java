@@ -1,6 +1,7 @@
 package dev.mainstay.sql.copy;
 
 import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.type.ValueLimit;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,6 @@ final class BinaryReader {
 
     static final byte[] SIGNATURE = "PGCOPY\n\u00ff\r\n\0".getBytes(StandardCharsets.ISO_8859_1);
 
-    private static final int FIELD_MAX = 256 << 20;
     private static final int HAS_OIDS = 1 << 16;
 
     private final CopySource source;
@@ -58,9 +58,10 @@ final class BinaryReader {
         if (length == -1) {
             return null;
         }
-        if (length < 0 || length > FIELD_MAX) {
+        if (length < 0) {
             throw LineReader.bad("invalid field size");
         }
+        ValueLimit.checkStorable(length);
         var value = bytes(length);
         if (value == null) {
             throw LineReader.bad("unexpected EOF in COPY data");
@@ -81,7 +82,7 @@ final class BinaryReader {
             throw LineReader.bad("unrecognized critical flags in COPY file header");
         }
         int extension = number("invalid COPY file header (missing length)");
-        if (extension < 0 || extension > FIELD_MAX || bytes(extension) == null) {
+        if (extension < 0 || extension > ValueLimit.STORED_BYTES_MAX || bytes(extension) == null) {
             throw LineReader.bad("invalid COPY file header (wrong length)");
         }
     }

@@ -7,6 +7,7 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.type.Formats;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,8 @@ public final class CopyReader implements Rows {
 
     @Override
     public @Nullable Object @Nullable [] next() {
+        // The last row may have large values.
+        Arrays.fill(row, null);
         if (binary != null) {
             return nextBinary(binary);
         }
@@ -73,7 +76,7 @@ public final class CopyReader implements Rows {
         if (!lines.next()) {
             return null;
         }
-        var texts = fields.read(lines.buffer(), lines.from(), lines.to());
+        var texts = readFields();
         if (texts.size() > columns.size() && !isEmptyLine(texts)) {
             throw LineReader.bad("extra data after last expected column");
         }
@@ -81,9 +84,18 @@ public final class CopyReader implements Rows {
             if (i >= texts.size()) {
                 throw LineReader.bad("missing data for column \"" + columns.get(i).name() + "\"");
             }
-            row[i] = read(columns.get(i), texts.get(i));
+            row[i] = read(columns.get(i), texts.set(i, null));
         }
         return row;
+    }
+
+    private List<@Nullable String> readFields() {
+        var line = lines.buffer();
+        int from = lines.from();
+        int to = lines.to();
+        return lines.releaseLargeLine()
+                ? fields.readInPlace(line, from, to)
+                : fields.read(line, from, to);
     }
 
     /// Whether this is the empty line that stands for a row of a table without columns.
@@ -108,6 +120,7 @@ public final class CopyReader implements Rows {
         value = text;
         var read = reading.type().codec().parse(text, reading.typmod(), formats);
         column = null;
+        value = null;
         return read;
     }
 
@@ -175,7 +188,7 @@ public final class CopyReader implements Rows {
         if (binary != null || isBrief) {
             return text;
         }
-        int length = Math.max(0, lines.to() - lines.from());
+        int length = Math.clamp(lines.to() - lines.from(), 0, LineReader.HEAD);
         var shown = new String(lines.buffer(), lines.from(), length, charset).replace('\0', ' ');
         return text + ": \"" + cut(shown) + "\"";
     }

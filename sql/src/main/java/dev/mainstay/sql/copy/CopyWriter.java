@@ -1,7 +1,10 @@
 package dev.mainstay.sql.copy;
 
+import dev.mainstay.sql.memory.CheckedText;
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.TextSlices;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +16,9 @@ public final class CopyWriter {
     private final CopySink sink;
     private final Formats formats;
     private final Line line = new Line();
+
+    /// The current row up to the end of its last large value. `line` has the rest.
+    private final List<ByteSlices> parts = new ArrayList<>();
 
     /// The bytes of one row, which go to the sink without a copy.
     private static final class Line extends ByteArrayOutputStream {
@@ -65,7 +71,12 @@ public final class CopyWriter {
                 line.writeBytes(options.nullText().getBytes(options.charset()));
             } else {
                 var column = columns.get(i);
-                writeText(column.type().codec().format(value, formats), isForced(column));
+                var slices = TextSlices.of(column.type(), value, formats);
+                if (slices == null) {
+                    writeText(column.type().codec().format(value, formats), isForced(column));
+                } else {
+                    writeSlices(slices, isForced(column));
+                }
             }
         }
         endLine();
@@ -75,9 +86,40 @@ public final class CopyWriter {
         if (options.isBinary()) {
             line.write(0xFF);
             line.write(0xFF);
-            line.sendTo(sink);
+            send();
         }
         sink.end();
+    }
+
+    private void writeSlices(TextSlices text, boolean isForced) {
+        boolean isQuoted =
+                options.isCsv() && (isForced || text.get().anyMatch(this::hasSpecialCharacter));
+        quote(isQuoted);
+        addPart(
+                ByteSlices.of(() ->
+                        text.get()
+                                .map(slice -> {
+                                    var escaped = new Line();
+                                    escape(slice, isQuoted, escaped);
+                                    return escaped.toByteArray();
+                                })));
+        quote(isQuoted);
+    }
+
+    private void addPart(ByteSlices large) {
+        parts.add(ByteSlices.of(line.toByteArray()));
+        line.reset();
+        parts.add(large);
+    }
+
+    private void send() {
+        if (parts.isEmpty()) {
+            line.sendTo(sink);
+            return;
+        }
+        addPart(ByteSlices.of(new byte[0]));
+        sink.write(List.copyOf(parts));
+        parts.clear();
     }
 
     private boolean isForced(CopyColumn column) {
@@ -93,7 +135,7 @@ public final class CopyWriter {
 
     private void endLine() {
         line.write('\n');
-        line.sendTo(sink);
+        send();
     }
 
     private void writeBinary(@Nullable Object[] row) {
@@ -106,42 +148,36 @@ public final class CopyWriter {
             } else {
                 var bytes = columns.get(i).type().codec().encode(value);
                 line.number(bytes.length);
-                line.writeBytes(bytes);
+                if (bytes.length > TextSlices.SIZE) {
+                    addPart(ByteSlices.of(bytes));
+                } else {
+                    line.writeBytes(bytes);
+                }
             }
         }
-        line.sendTo(sink);
+        send();
     }
 
     private void writeText(String text, boolean isForced) {
-        if (options.isCsv()) {
-            writeCsv(text, isForced || needsQuotes(text));
-            return;
-        }
-        var bytes = text.getBytes(options.charset());
-        for (byte c : bytes) {
-            int letter =
-                    switch (c) {
-                        case '\b' -> 'b';
-                        case '\f' -> 'f';
-                        case '\n' -> 'n';
-                        case '\r' -> 'r';
-                        case '\t' -> 't';
-                        case 11 -> 'v';
-                        default -> c == '\\' || c == options.delimiter() ? c : 0;
-                    };
-            if (letter != 0) {
-                line.write('\\');
-                line.write(letter);
-            } else {
-                line.write(c);
-            }
+        boolean isQuoted = options.isCsv() && (isForced || needsQuotes(text));
+        quote(isQuoted);
+        escape(text, isQuoted, line);
+        quote(isQuoted);
+    }
+
+    private void quote(boolean isQuoted) {
+        if (isQuoted) {
+            line.write(options.quote());
         }
     }
 
     private boolean needsQuotes(String text) {
-        if (text.equals(options.nullText()) || (columns.size() == 1 && text.equals("\\."))) {
-            return true;
-        }
+        return text.equals(options.nullText())
+                || (columns.size() == 1 && text.equals("\\."))
+                || hasSpecialCharacter(text);
+    }
+
+    private boolean hasSpecialCharacter(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c == options.delimiter() || c == options.quote() || c == '\n' || c == '\r') {
@@ -151,19 +187,39 @@ public final class CopyWriter {
         return false;
     }
 
-    private void writeCsv(String text, boolean isQuoted) {
-        var bytes = text.getBytes(options.charset());
-        if (!isQuoted) {
-            line.writeBytes(bytes);
-            return;
-        }
-        line.write(options.quote());
-        for (byte c : bytes) {
-            if (c == options.quote() || c == options.escape()) {
-                line.write(options.escape());
+    /// Writes a text with the escapes of the format. The bytes between two escapes are copied at
+    /// once.
+    private void escape(String text, boolean isQuoted, Line to) {
+        var bytes = CheckedText.encode(text, options.charset());
+        boolean isCsv = options.isCsv();
+        int from = 0;
+        for (int i = 0; (isQuoted || !isCsv) && i < bytes.length; i++) {
+            int letter = isCsv ? csvEscape(bytes[i]) : textEscape(bytes[i]);
+            if (letter != 0) {
+                to.write(bytes, from, i - from);
+                to.write(isCsv ? options.escape() : '\\');
+                to.write(letter);
+                from = i + 1;
             }
-            line.write(c);
         }
-        line.write(options.quote());
+        to.write(bytes, from, bytes.length - from);
+    }
+
+    /// Returns what follows the escape character for a byte, or 0 if the byte needs no escape.
+    private int csvEscape(byte c) {
+        return c == options.quote() || c == options.escape() ? c : 0;
+    }
+
+    /// Like [#csvEscape], for the text format.
+    private int textEscape(byte c) {
+        return switch (c) {
+            case '\b' -> 'b';
+            case '\f' -> 'f';
+            case '\n' -> 'n';
+            case '\r' -> 'r';
+            case '\t' -> 't';
+            case 11 -> 'v';
+            default -> c == '\\' || c == options.delimiter() ? c : 0;
+        };
     }
 }

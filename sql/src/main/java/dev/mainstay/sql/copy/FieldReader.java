@@ -5,8 +5,8 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.CheckedByteStream;
+import dev.mainstay.sql.memory.CheckedText;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -40,6 +40,18 @@ final class FieldReader {
             readText(line, from, to);
         }
         return fields;
+    }
+
+    /// Like [#read], but unescapes within the line's own array, which it thereby destroys. A field
+    /// only becomes shorter, so writing never overtakes reading.
+    List<@Nullable String> readInPlace(byte[] line, int from, int to) {
+        var usual = scratch;
+        scratch = line;
+        try {
+            return read(line, from, to);
+        } finally {
+            scratch = usual;
+        }
     }
 
     private void readText(byte[] line, int from, int to) {
@@ -121,7 +133,6 @@ final class FieldReader {
         while (true) {
             length = 0;
             boolean wasQuoted = false;
-            int start = i;
             while (i < to && line[i] != options.delimiter()) {
                 if (line[i] == options.quote()) {
                     wasQuoted = true;
@@ -130,7 +141,7 @@ final class FieldReader {
                     add(line[i++]);
                 }
             }
-            boolean isNull = !wasQuoted && isNull(line, start, i);
+            boolean isNull = !wasQuoted && isNull(scratch, 0, length);
             fields.add(isNull ? null : text(scratch, 0, length));
             if (i >= to) {
                 return;
@@ -166,11 +177,10 @@ final class FieldReader {
     /// Decodes bytes. Fails with 22021 if they are not valid in the encoding.
     String text(byte[] bytes, int from, int to) {
         Interrupts.check();
-        var text = new String(bytes, from, to - from, charset);
+        var text = CheckedText.decode(bytes, from, to - from, charset);
         if (text.indexOf(REPLACEMENT) >= 0 || text.indexOf('\0') >= 0) {
             var in = ByteBuffer.wrap(bytes, from, to - from);
-            boolean isBroken =
-                    charset.newDecoder().decode(in, CharBuffer.allocate(to - from), true).isError();
+            boolean isBroken = CheckedText.hasError(in, charset);
             if (isBroken || text.indexOf('\0') >= 0) {
                 throw invalidBytes(charset, isBroken ? bytes[in.position()] & 0xFF : 0);
             }

@@ -10,7 +10,15 @@ import java.util.Arrays;
 final class LineReader {
 
     private static final int INITIAL = 64 << 10;
-    private static final int LINE_MAX = 256 << 20;
+
+    /// PostgreSQL's limit.
+    private static final int LINE_MAX = 1 << 30;
+
+    /// A larger buffer grows by a quarter at a time, and serves only one line.
+    private static final int LARGE = 4 << 20;
+
+    /// How much of a large line stays for error messages.
+    static final int HEAD = 1 << 10;
 
     private enum Newline {
         UNKNOWN,
@@ -55,6 +63,23 @@ final class LineReader {
 
     int to() {
         return to;
+    }
+
+    /// Gives up the buffer if the current line is large, and returns whether it did. The caller may
+    /// then change the array that [#buffer] has returned. Only the line's head stays here.
+    boolean releaseLargeLine() {
+        if (to - from < LARGE) {
+            return false;
+        }
+        var small = new byte[HEAD + Math.max(INITIAL, end - next)];
+        System.arraycopy(buffer, from, small, 0, HEAD);
+        System.arraycopy(buffer, next, small, HEAD, end - next);
+        buffer = small;
+        end = HEAD + end - next;
+        from = 0;
+        to = HEAD;
+        next = HEAD;
+        return true;
     }
 
     /// Returns the line number, from 1. It counts newlines in the data, not rows.
@@ -107,8 +132,15 @@ final class LineReader {
                 throw new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, "line of COPY is too long")
                         .withDetail("It may have %d MB.".formatted(LINE_MAX >> 20));
             } else {
-                NodeHeap.OF_PROCESS.need(buffer.length * 2L);
-                buffer = Arrays.copyOf(buffer, buffer.length * 2);
+                int length =
+                        Math.min(
+                                LINE_MAX,
+                                buffer.length
+                                        + (buffer.length < LARGE
+                                                ? buffer.length
+                                                : buffer.length / 4));
+                NodeHeap.OF_PROCESS.need(length);
+                buffer = Arrays.copyOf(buffer, length);
             }
         }
         int count = source.read(buffer, end, buffer.length - end);

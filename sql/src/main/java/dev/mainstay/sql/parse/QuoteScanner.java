@@ -2,6 +2,7 @@ package dev.mainstay.sql.parse;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.memory.NodeHeap;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -103,6 +104,7 @@ final class QuoteScanner {
             throw error(ifUnterminated, start, text.length());
         }
         end = close + 1;
+        NodeHeap.OF_PROCESS.need(close - from, hasDoubled ? 3 : 1);
         var value = text.substring(from, close);
         var single = String.valueOf(quote);
         return hasDoubled ? value.replace(single + single, single) : value;

@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// has the right one. Exactly one row refers to a value, and the row's lock protects the chunks.
 public final class LargeValue {
 
-    /// The size of the largest value that can be stored.
-    public static final int BYTES_MAX = 256 << 20;
-
     /// The keys of all chunks begin with this storage number, which no relation has.
     private static final int STORAGE = 1;
 

@@ -1,12 +1,13 @@
 package dev.mainstay.sql.row;
 
 import dev.mainstay.sql.kind.TypeKind;
-import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.memory.CheckedText;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TimeTz;
+import dev.mainstay.sql.type.ValueLimit;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -310,13 +311,13 @@ abstract class ValueFormat {
         @Override
         byte[] bytes(Object value) {
             var text = (String) value;
-            NodeHeap.OF_PROCESS.need(text.length());
-            return text.getBytes(StandardCharsets.UTF_8);
+            ValueLimit.checkStorable(text.length());
+            return CheckedText.encode(text, StandardCharsets.UTF_8);
         }
 
         @Override
         Object read(byte[] row, int from, int to) {
-            return new String(row, from, to - from, StandardCharsets.UTF_8);
+            return CheckedText.decode(row, from, to - from, StandardCharsets.UTF_8);
         }
     }
 

@@ -1,8 +1,10 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.copy.ByteSlices;
 import dev.mainstay.sql.copy.CopySink;
 import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.service.Progress;
+import java.util.List;
 
 /// Counts the bytes and rows of one COPY for `pg_stat_progress_copy`, until it is closed.
 final class CopyProgress implements AutoCloseable {
@@ -29,6 +31,12 @@ final class CopyProgress implements AutoCloseable {
             public void write(byte[] bytes, int from, int length) {
                 sink.write(bytes, from, length);
                 progress.add(Progress.Counter.BYTES, length);
+            }
+
+            @Override
+            public void write(List<ByteSlices> row) {
+                sink.write(row);
+                row.forEach(part -> progress.add(Progress.Counter.BYTES, part.length()));
             }
 
             @Override

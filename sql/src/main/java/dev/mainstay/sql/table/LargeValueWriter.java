@@ -2,13 +2,12 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.row.LargeValueSink;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.ValueIdentity;
+import dev.mainstay.sql.type.ValueLimit;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -86,13 +85,7 @@ final class LargeValueWriter implements LargeValueSink {
 
     @Override
     public LargeValue.Reference store(byte[] value) {
-        if (value.length > LargeValue.BYTES_MAX) {
-            throw new SqlException(
-                            SqlState.PROGRAM_LIMIT_EXCEEDED,
-                            "value is too big: size %d, maximum size %d"
-                                    .formatted(value.length, LargeValue.BYTES_MAX))
-                    .withDetail("One value in a table may take 256 MB.");
-        }
+        ValueLimit.checkStorable(value.length);
         int size = ROWS_OF_CHUNK * rowBytesMax;
         var reference =
                 new LargeValue.Reference(

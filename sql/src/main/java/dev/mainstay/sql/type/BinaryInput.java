@@ -3,6 +3,7 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.memory.CheckedText;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -72,7 +73,7 @@ public final class BinaryInput {
     }
 
     public static String text(byte[] utf8, int start, int length) {
-        var text = new String(utf8, start, length, StandardCharsets.UTF_8);
+        var text = CheckedText.decode(utf8, start, length, StandardCharsets.UTF_8);
         if (text.indexOf('\uFFFD') >= 0 || text.indexOf('\0') >= 0) {
             check(utf8, start, length);
         }

@@ -2,8 +2,10 @@ package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import java.io.ByteArrayOutputStream;
+import dev.mainstay.sql.memory.CheckedText;
+import dev.mainstay.sql.memory.NodeHeap;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 
 /// bytea, read and written as hex (`\x01ff`) or with escapes (`\001a`).
@@ -18,7 +20,9 @@ public final class BytesCodec implements Codec {
 
     /// Parses pairs of hexadecimal digits. White space may stand between pairs.
     public static Bytes hex(String text, int start) {
-        var bytes = new ByteArrayOutputStream(text.length() / 2);
+        NodeHeap.OF_PROCESS.need(text.length() / 2);
+        var bytes = new byte[(text.length() - start) / 2];
+        int count = 0;
         for (int i = start; i < text.length(); ) {
             char c = text.charAt(i);
             if (c == ' ' || c == '\n' || c == '\t' || c == '\r') {
@@ -29,10 +33,18 @@ public final class BytesCodec implements Codec {
             if (i + 1 == text.length()) {
                 throw invalid("invalid hexadecimal data: odd number of digits");
             }
-            bytes.write(high << 4 | digit(text, i + 1));
+            bytes[count++] = (byte) (high << 4 | digit(text, i + 1));
             i += 2;
         }
-        return Bytes.wrap(bytes.toByteArray());
+        return first(bytes, count);
+    }
+
+    private static Bytes first(byte[] bytes, int count) {
+        if (count == bytes.length) {
+            return Bytes.wrap(bytes);
+        }
+        NodeHeap.OF_PROCESS.need(count);
+        return Bytes.wrap(Arrays.copyOf(bytes, count));
     }
 
     private static int digit(String text, int at) {
@@ -52,19 +64,20 @@ public final class BytesCodec implements Codec {
 
     /// `\\` is a backslash, `\ooo` a byte in octal, anything else itself.
     private static Bytes escaped(String text) {
-        if (text.indexOf('\\') < 0) {
-            return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
-        }
-        var in = text.getBytes(StandardCharsets.UTF_8);
-        var bytes = new ByteArrayOutputStream(in.length);
+        var in = CheckedText.encode(text, StandardCharsets.UTF_8);
+        int count = 0;
         for (int i = 0; i < in.length; i++) {
             if (in[i] != '\\') {
-                bytes.write(in[i]);
+                in[count++] = in[i];
             } else if (i + 1 < in.length && in[i + 1] == '\\') {
-                bytes.write('\\');
+                in[count++] = '\\';
                 i++;
             } else if (isOctal(in, i + 1)) {
-                bytes.write((in[i + 1] - '0') << 6 | (in[i + 2] - '0') << 3 | (in[i + 3] - '0'));
+                in[count++] =
+                        (byte)
+                                ((in[i + 1] - '0') << 6
+                                        | (in[i + 2] - '0') << 3
+                                        | (in[i + 3] - '0'));
                 i += 3;
             } else {
                 throw new SqlException(
@@ -72,7 +85,7 @@ public final class BytesCodec implements Codec {
                         "invalid input syntax for type bytea");
             }
         }
-        return Bytes.wrap(bytes.toByteArray());
+        return first(in, count);
     }
 
     private static boolean isOctal(byte[] in, int at) {
@@ -88,6 +101,8 @@ public final class BytesCodec implements Codec {
     @Override
     public String format(Object value, Formats formats) {
         var bytes = ((Bytes) value).bytes();
+        // A byte takes up to two or four characters, which are copied on their way into the string.
+        NodeHeap.OF_PROCESS.need(bytes.length, formats.isByteaHex() ? 4 : 12);
         return formats.isByteaHex() ? "\\x" + HEX.formatHex(bytes) : escape(bytes);
     }
 

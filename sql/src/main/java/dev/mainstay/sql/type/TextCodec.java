@@ -2,6 +2,7 @@ package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.memory.CheckedText;
 import java.nio.charset.StandardCharsets;
 
 /// text, varchar, bpchar, name and others that are plain strings. They sort by code points, as
@@ -47,7 +48,7 @@ class TextCodec implements Codec {
 
     @Override
     public byte[] encode(Object value) {
-        return ((String) value).getBytes(StandardCharsets.UTF_8);
+        return CheckedText.encode((String) value, StandardCharsets.UTF_8);
     }
 
     @Override

@@ -39,7 +39,7 @@ public final class ByteFunctions {
         for (byte[] part : parts) {
             length += part.length;
         }
-        ValueLimit.check(length);
+        ValueLimit.checkExact(length);
         var all = new byte[(int) length];
         int at = 0;
         for (byte[] part : parts) {

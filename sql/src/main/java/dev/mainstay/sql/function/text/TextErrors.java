@@ -26,9 +26,14 @@ final class TextErrors {
 
     /// Call before allocating a result of this many bytes. Throws if it is too large.
     static void checkSize(long bytes) {
+        checkLength(bytes);
+        ValueLimit.check(bytes);
+    }
+
+    /// Throws if a result of this many bytes exceeds PostgreSQL's limit.
+    static void checkLength(long bytes) {
         if (bytes > MAX_BYTES) {
             throw limit("requested length too large");
         }
-        ValueLimit.check(bytes);
     }
 }

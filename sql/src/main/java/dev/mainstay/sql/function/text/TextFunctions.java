@@ -35,7 +35,7 @@ public final class TextFunctions {
     }
 
     private static String concat(String a, String b) {
-        ValueLimit.check((long) a.length() + b.length());
+        ValueLimit.checkExact((long) a.length() + b.length(), a, b);
         return a.concat(b);
     }
 
@@ -155,7 +155,8 @@ public final class TextFunctions {
         if (times <= 0) {
             return "";
         }
-        TextErrors.checkSize((long) Texts.byteLength(text) * times);
+        TextErrors.checkLength((long) Texts.byteLength(text) * times);
+        ValueLimit.checkExact((long) text.length() * times, text);
         return text.repeat(times);
     }
 
