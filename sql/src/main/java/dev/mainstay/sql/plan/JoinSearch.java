@@ -13,6 +13,8 @@ final class JoinSearch {
 
     private static final int EXHAUSTIVE_TABLES_MAX = 9;
 
+    private static final int CHAINS_MAX = 2;
+
     private final JoinGraph graph;
     private final JoinRules rules;
     private final JoinPaths paths;
@@ -33,6 +35,10 @@ final class JoinSearch {
             found = allOrders(tables);
         } else {
             found = greedy(tables);
+            var ordered = tables.stream().filter(JoinRelation::hasOrder).limit(CHAINS_MAX).toList();
+            for (var first : ordered.isEmpty() ? List.of(tables.getFirst()) : ordered) {
+                chain(first, tables);
+            }
         }
         found = found == null ? asWritten(tree) : found;
         if (found == null) {
@@ -159,6 +165,33 @@ final class JoinSearch {
         }
         var rival = best == null ? null : best.cheapest();
         return rival == null || path.cost().total() < rival.cost().total() ? joined : best;
+    }
+
+    /// Joins the other tables to `first` one by one, the most selective first. Unlike [#greedy],
+    /// this order lets nested loops keep the first table's order and stop early. The paths are
+    /// added to those of the whole join, unless the chain meets a dead end.
+    private void chain(JoinRelation first, List<JoinRelation> tables) {
+        var joined = first;
+        while (joined != null && joined.tables != graph.tables) {
+            JoinRelation best = null;
+            double least = 0;
+            for (var table : tables) {
+                var choice =
+                        TableSets.overlap(joined.tables, table.tables)
+                                        || !graph.areConnected(joined.tables, table.tables)
+                                ? null
+                                : rules.choose(joined.tables, table.tables);
+                if (choice != null) {
+                    double rows =
+                            rows(joined, table, choice, graph.between(joined.tables, table.tables));
+                    if (best == null || rows < least) {
+                        best = table;
+                        least = rows;
+                    }
+                }
+            }
+            joined = best == null ? null : join(joined, best);
+        }
     }
 
     /// Joins in the statement's own order, which is always legal. Returns null if the tree has no

@@ -1,11 +1,15 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.plan.tree.Plan;
 import java.util.List;
 
 /// Drops paths that are in no respect better than another. PostgreSQL's counterpart is `add_path`.
 final class PathPruning {
 
     static final double FUZZ_FACTOR = 1.01;
+
+    /// A path that costs twice as much in total must save more than this at startup, a few seeks.
+    private static final double STARTUP_FUZZ = 0.25;
 
     private PathPruning() {}
 
@@ -30,13 +34,18 @@ final class PathPruning {
             List<Path.Order> order) {
         for (var other : paths) {
             if (other.cost().total() <= total * FUZZ_FACTOR
-                    && other.cost().startup() <= startup * FUZZ_FACTOR
+                    && startsAsSoon(other.cost(), startup, total)
                     && TableSets.contains(requiredOuter, other.requiredOuter())
                     && SortOrders.satisfies(other.order(), order)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean startsAsSoon(Plan.Cost rival, double startup, double total) {
+        return rival.startup()
+                <= startup * FUZZ_FACTOR + (total > 2 * rival.total() ? STARTUP_FUZZ : 0);
     }
 
     /// Adds a path unless another dominates it, and drops the paths that it dominates.
@@ -56,7 +65,7 @@ final class PathPruning {
         var least = other.cost();
         return TableSets.contains(path.requiredOuter(), other.requiredOuter())
                 && least.total() <= cost.total() * FUZZ_FACTOR
-                && least.startup() <= cost.startup() * FUZZ_FACTOR
+                && startsAsSoon(least, cost.startup(), cost.total())
                 && least.rows() <= cost.rows() * FUZZ_FACTOR
                 && SortOrders.satisfies(other.order(), path.order())
                 && (isLater

@@ -278,7 +278,7 @@ final class QueryPlanner {
     }
 
     private List<PlanDraft> distinct(List<PlanDraft> inputs, List<Expr> targets) {
-        var keys = keys(query.distinct);
+        var keys = level.orders.significant(keys(query.distinct));
         var columns = query.isDistinctOn ? targets : results(targets);
         var steps = Candidates.map(inputs, input -> input.project(columns, costs));
         var planner = new DistinctPlanner(sorts, costs);

@@ -238,7 +238,6 @@ final class TablePaths {
         var sources = new HashSet<Object>();
         for (var clause : joinClauses) {
             if (TableSets.contains(requiredOuter | table.bit, clause.referenced)
-                    && !TableSets.overlap(clause.nullable, requiredOuter)
                     && (clause.source == null || sources.add(clause.source))) {
                 given.add(clause);
             }

@@ -10,9 +10,6 @@ final class MeasuredRows implements Rows {
     private final Rows rows;
     private final StepStatistics actual;
     private boolean hasBegun;
-    private long nanos;
-    private long startupNanos;
-    private long count;
 
     MeasuredRows(Rows rows, StepStatistics actual) {
         this.rows = rows;
@@ -23,38 +20,29 @@ final class MeasuredRows implements Rows {
     public @Nullable Object @Nullable [] next() {
         long start = System.nanoTime();
         var row = rows.next();
-        nanos += System.nanoTime() - start;
+        long nanos = System.nanoTime() - start;
+        // Counted at once: EXPLAIN reads the figures while a subquery that stopped early is still
+        // open.
+        actual.totalNanos += nanos;
         if (!hasBegun) {
             hasBegun = true;
-            startupNanos = nanos;
+            actual.loops++;
+            actual.startupNanos += nanos;
         }
         if (row != null) {
-            count++;
+            actual.rows++;
         }
         return row;
     }
 
-    private void endLoop() {
-        if (hasBegun) {
-            actual.loops++;
-            actual.rows += count;
-            actual.startupNanos += startupNanos;
-            actual.totalNanos += nanos;
-            hasBegun = false;
-            count = 0;
-            nanos = 0;
-        }
-    }
-
     @Override
     public void rewind() {
-        endLoop();
+        hasBegun = false;
         rows.rewind();
     }
 
     @Override
     public void close() {
-        endLoop();
         rows.close();
     }
 }
