@@ -166,6 +166,11 @@ public final class SpillMap implements AutoCloseable {
         return area.isExceededBy(heapBytes);
     }
 
+    /// Like [#isFull], but ignores the node's memory.
+    public boolean isAboveLimit() {
+        return heapBytes > heapLimit;
+    }
+
     public long heapBytes() {
         return heapBytes;
     }

@@ -51,7 +51,7 @@ public final class Database {
     Database(ReplicatedStore store, long heapLimit) {
         this.heapLimit = heapLimit;
         this.store = store;
-        owners = new LocalLockOwners(store);
+        owners = new LocalLockOwners(store, heapLimit / 4);
         locks = owners.locks();
         attempts = new IdempotentAttempts(store);
         leaderSnapshots = new LeaderSnapshots(store);

@@ -49,7 +49,7 @@ public final class LeaderLocks {
 
     private final ReplicatedStore store;
     private final Runnable ownReclaims;
-    private final LockTable table = new LockTable();
+    private final LockTable table;
     private final DescriptorRenewals renewals;
 
     /// The ids of other nodes' open transactions that write to the log.
@@ -79,7 +79,9 @@ public final class LeaderLocks {
     }
 
     /// @param ownReclaims makes the sessions of this node reclaim their locks
-    LeaderLocks(ReplicatedStore store, Runnable ownReclaims) {
+    /// @param heapLimit the heap bytes of one owner's row locks at which they spill
+    LeaderLocks(ReplicatedStore store, Runnable ownReclaims, long heapLimit) {
+        table = new LockTable(heapLimit);
         this.ownReclaims = ownReclaims;
         this.store = store;
         renewals = new DescriptorRenewals(store);
@@ -154,8 +156,8 @@ public final class LeaderLocks {
         long end = System.nanoTime() + patience.toNanos();
         awaitUntil(end, this::isServing);
         handOver = HandOver.DRAINING;
-        for (int held = table.rowLocks(); held > 0; held = table.rowLocks()) {
-            int before = held;
+        for (long held = table.rowLocks(); held > 0; held = table.rowLocks()) {
+            long before = held;
             long still = System.nanoTime() + STILL_NANOS;
             if (!awaitUntil(still - end < 0 ? still : end, () -> table.rowLocks() != before)) {
                 break;
@@ -291,6 +293,7 @@ public final class LeaderLocks {
         /// Whether the request must wait until a change of leader is complete.
         private boolean isHeldBack(LockRequest request) {
             return term.grace.getCount() > 0
+                    || table.isReserved(request)
                     || (handOver != HandOver.NONE
                             && !isWriting
                             && !request.isForReading()

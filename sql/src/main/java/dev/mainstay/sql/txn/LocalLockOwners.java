@@ -2,23 +2,30 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockStatus;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.function.IntPredicate;
 
 /// The registry of this node's transactions and sessions that hold locks, on whichever node leads.
 /// It reclaims their locks from a new leader, even while they wait for their clients. Thread-safe.
 public final class LocalLockOwners {
+    private static final Duration POLL = Duration.ofMillis(5);
+
+    /// The heap bytes of one owner's row locks at which they spill.
+    final long heapLimit;
+
     private final ReplicatedStore store;
     private final LeaderLocks locks;
     private final Set<OwnedLocks> all = ConcurrentHashMap.newKeySet();
 
-    LocalLockOwners(ReplicatedStore store) {
+    LocalLockOwners(ReplicatedStore store, long heapLimit) {
+        this.heapLimit = heapLimit;
         this.store = store;
-        this.locks = new LeaderLocks(store, this::reclaimAll);
+        this.locks = new LeaderLocks(store, this::reclaimAll, heapLimit);
     }
 
     LeaderLocks locks() {
@@ -55,9 +62,20 @@ public final class LocalLockOwners {
     }
 
     /// Returns when every owner has reclaimed its locks from the current leader, or has failed to.
+    /// Spilled locks need only be reserved.
     public void reclaimAll() {
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            all.forEach(owner -> threads.execute(owner::recover));
+        var threads = new HashMap<OwnedLocks, Thread>();
+        all.forEach(owner ->
+                threads.put(owner, Thread.ofVirtual().name("sql-locks").start(owner::recover)));
+        try {
+            for (var reclaim : threads.entrySet()) {
+                boolean isDone = false;
+                while (!isDone) {
+                    isDone = reclaim.getValue().join(POLL) || reclaim.getKey().hasReserved();
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
     }
 

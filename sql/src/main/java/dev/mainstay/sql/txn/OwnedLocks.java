@@ -7,7 +7,6 @@ import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockTable;
-import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
@@ -15,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -42,30 +40,26 @@ final class OwnedLocks {
     private final ReentrantLock mutex = new ReentrantLock();
     private final AtomicBoolean isRecovering = new AtomicBoolean();
 
-    /// The held modes of each key, as a bit set.
-    private final Map<Key, Integer> held = new ConcurrentHashMap<>();
+    private final HeldLocks held;
 
     /// The requests that [#takePipelined] has sent, and the owner through which it sent them.
     private final List<LockRequest> pending = new ArrayList<>(0);
 
     private @Nullable LockOwner pendingAt;
 
-    /// For each lock taken since the first savepoint, the modes that its key had before.
-    private final List<Undo> undo = new ArrayList<>(0);
-
-    private boolean isMarked;
     private long timeoutNanos;
 
     /// The id of the transaction if it stores rows ahead of its commit, else 0.
     private long announced;
 
-    /// Volatile, like the next two: written under `mutex` or by a canceller, read by any thread.
+    /// Volatile, like the next three: written under `mutex` or by a canceller, read by any thread.
     private volatile @Nullable LockOwner owner;
 
     private volatile Loss loss = Loss.NONE;
     private volatile boolean isCancelled;
 
-    private record Undo(Key key, int modes) {}
+    /// The owner through which spilled locks are being reclaimed, once it has reserved them.
+    private volatile @Nullable LockOwner reserver;
 
     /// Which locks were forfeited.
     private enum Loss {
@@ -79,6 +73,7 @@ final class OwnedLocks {
     /// @param isOnNode see [LeaderLocks#openOnNode]
     OwnedLocks(LocalLockOwners owners, int session, boolean isOnNode) {
         this.owners = owners;
+        held = new HeldLocks(owners.heapLimit);
         this.session = session;
         this.isOnNode = isOnNode;
     }
@@ -111,11 +106,11 @@ final class OwnedLocks {
     }
 
     int modes(Key key) {
-        return held.getOrDefault(key, 0);
+        return held.modes(key);
     }
 
     boolean holds(LockRequest request) {
-        return request.isIncludedIn(modes(request.key()));
+        return held.includes(request);
     }
 
     /// Takes a lock unless it is already held. Returns false only with [LockWait#NEVER].
@@ -143,13 +138,7 @@ final class OwnedLocks {
             if (!granter.equals(owner) || granter.isLost()) {
                 throw new LostException();
             }
-            for (var request : requests) {
-                int before = modes(request.key());
-                if (isMarked) {
-                    undo.add(new Undo(request.key(), before));
-                }
-                held.put(request.key(), before | request.bit());
-            }
+            requests.forEach(held::add);
         } finally {
             mutex.unlock();
         }
@@ -195,31 +184,28 @@ final class OwnedLocks {
         }
     }
 
-    int mark() {
-        isMarked = true;
-        return undo.size();
+    long mark() {
+        return held.mark();
     }
 
     /// Releases all locks taken since the mark.
-    void rollbackTo(int mark) {
-        var kept = new HashMap<Key, Integer>();
-        while (undo.size() > mark) {
-            var last = undo.removeLast();
-            kept.put(last.key, last.modes);
-        }
-        reduce(kept);
+    void rollbackTo(long mark) {
+        held.undoSince(mark, this::reduce);
+    }
+
+    /// Invalidates all marks.
+    void forgetMarks() {
+        held.forgetMarks();
     }
 
     /// Releases all but the given modes of the given keys. Never fails.
     void reduce(Map<Key, Integer> kept) {
         mutex.lock();
         try {
-            kept.forEach((key, modes) ->
-                    held.computeIfPresent(
-                            key, (_, now) -> (now & modes) == 0 ? null : now & modes));
+            var forgotten = held.reduce(kept);
             var present = owner;
-            if (present != null && !kept.isEmpty()) {
-                present.reduce(kept);
+            if (present != null && !forgotten.isEmpty()) {
+                present.reduce(forgotten);
             }
         } catch (LostException _) {
             // The reclaim at the next leader names only what is still held.
@@ -289,17 +275,10 @@ final class OwnedLocks {
     /// Throws 40001 if a lock other than a read lock is lost. For a commit that writes nothing.
     void checkAtEnd() {
         var present = owner;
-        if (present != null && present.isLost() && !holdsOnlyReadLocks()) {
+        if (present != null && present.isLost() && !held.hasOnlyReadLocks()) {
             var _ = atLeader(LockOwner::tenure);
         }
         checkKept(false);
-    }
-
-    private boolean holdsOnlyReadLocks() {
-        return held.entrySet().stream()
-                .allMatch(lock ->
-                        lock.getKey().bytes()[0] == LockRequest.TABLE
-                                && lock.getValue() == 1 << TableLockMode.ACCESS_SHARE);
     }
 
     /// Tells the leader, and every later leader, that a transaction stores rows ahead of its
@@ -379,6 +358,7 @@ final class OwnedLocks {
             }
         } finally {
             boolean isUsed = next.equals(owner);
+            reserver = null;
             mutex.unlock();
             var unused = isUsed ? former : next;
             if (unused != null) {
@@ -388,16 +368,19 @@ final class OwnedLocks {
     }
 
     private void reclaim(LockOwner former, LockOwner next) {
-        if (!held.isEmpty() && !next.reclaim(former.tenure(), held)) {
-            var nothing = new HashMap<Key, Integer>();
-            held.keySet().forEach(key -> nothing.put(key, 0));
-            next.reduce(nothing);
-            loss = loss != Loss.OTHERS && holdsOnlyReadLocks() ? Loss.READ_LOCKS : Loss.OTHERS;
+        if (!held.reclaim(former.tenure(), next, () -> reserver = next)) {
+            loss = loss != Loss.OTHERS && held.hasOnlyReadLocks() ? Loss.READ_LOCKS : Loss.OTHERS;
             held.clear();
         }
         if (announced != 0) {
             next.guard(announced, NO_TABLE);
         }
+    }
+
+    /// Whether a reclaim is running that needs no grace period any more. Any thread.
+    boolean hasReserved() {
+        var next = reserver;
+        return next != null && !next.isLost();
     }
 
     /// Returns true if the leader is lost and the caller must run [#recoverInBackground]. Any
@@ -431,11 +414,7 @@ final class OwnedLocks {
     void listInto(List<LockStatus> shown) {
         int pid = session;
         if (pid != 0) {
-            held.forEach((key, modes) -> {
-                if (!LockRequest.isRow(key)) {
-                    LockStatus.addHeld(shown, pid, key, modes);
-                }
-            });
+            held.listInto(shown, pid);
             var awaited = awaited();
             if (awaited != null) {
                 shown.add(awaited);
@@ -493,6 +472,7 @@ final class OwnedLocks {
             present.release();
         }
         held.clear();
+        held.forgetMarks();
         loss = Loss.NONE;
     }
 }

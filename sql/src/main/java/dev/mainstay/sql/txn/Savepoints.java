@@ -22,7 +22,7 @@ final class Savepoints {
             DeferredChecks.State deferred,
             long moves,
             ReadSet.State relied,
-            int locks) {}
+            long locks) {}
 
     Savepoints(
             WriteBuffer buffer,
@@ -79,5 +79,8 @@ final class Savepoints {
     void release(int number) {
         marks.subList(Math.min(number, marks.size()), marks.size()).clear();
         privateRanges.keepBelow(marks.isEmpty() ? 0 : marks.getLast().privateRanges);
+        if (marks.isEmpty()) {
+            locks.forgetMarks();
+        }
     }
 }

@@ -8,8 +8,8 @@
 ///   [SharedView], [ReplayControl], [SnapshotTooOld].
 /// - Writing: [WriteBuffer], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
 ///   [PrivateRanges], [DeadRanges], [ReadRanges], [SpilledEffects], [BufferedEffects].
-/// - Locks of a transaction or session: [OwnedLocks], [PendingLocks], [WriterLocks], [TablesInUse],
-///   [SessionLocks], [RowLockMode], [LockWait].
+/// - Locks of a transaction or session: [OwnedLocks], [HeldLocks], [PendingLocks], [WriterLocks],
+///   [TablesInUse], [SessionLocks], [RowLockMode], [LockWait].
 /// - Locks of the node: [LocalLockOwners], [LeaderLocks], [Annulment], [DescriptorRenewals]. The
 ///   lock table itself is in `txn.lock`.
 /// - Committing: [TransactionCommit], [CommitCommands], [IntentStaging], [InternalCommits],

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 public record LockRequest(Key key, int mode) {
     public static final byte TABLE = 0;
     public static final byte ADVISORY = 1;
+    private static final byte RESERVATION = 2;
 
     /// PostgreSQL's conflict matrix: for each mode of a table lock, the modes that conflict with
     /// it.
@@ -47,6 +48,19 @@ public record LockRequest(Key key, int mode) {
     public static LockRequest ofTable(int relation, int mode) {
         var key = ByteBuffer.allocate(1 + Integer.BYTES).put(TABLE).putInt(relation);
         return new LockRequest(Key.wrap(key.array()), mode);
+    }
+
+    /// Returns the key that stands, in a reclaim, for all row locks in the table or index of a row.
+    /// Reclaiming the key reserves those rows, and reducing it ends the owner's reservations: see
+    /// [LockHistory].
+    public static Key reservation(Key row) {
+        int length = Math.min(row.length(), 1 + Integer.BYTES);
+        var key = ByteBuffer.allocate(1 + length).put(RESERVATION).put(row.bytes(), 0, length);
+        return Key.wrap(key.array());
+    }
+
+    static boolean isReservation(Key key) {
+        return key.bytes()[0] == RESERVATION;
     }
 
     private static int bits(int... modes) {

@@ -17,8 +17,9 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The row, table and advisory locks that one node grants, in memory. Requests queue as in
-/// PostgreSQL, and the request that completes a cycle fails with 40P01.
+/// The row, table and advisory locks that one node grants. Requests queue as in PostgreSQL, and the
+/// request that completes a cycle fails with 40P01. An owner with many row locks keeps most of them
+/// in temporary files; see [SpilledOwners].
 ///
 /// Thread-safe. All fields, and those of owners and queues, are guarded by `monitor`.
 public final class LockTable {
@@ -28,8 +29,8 @@ public final class LockTable {
     /// The most queue reorderings that are tried before a cycle counts as a deadlock.
     private static final int REORDERINGS_MAX = 64;
 
-    /// The history of a term is dropped when it has more keys than this.
-    private static final int HISTORY_MAX = 100_000;
+    /// An estimate of the heap bytes of one lock.
+    public static final long LOCK_BYTES = 400;
 
     private final ReentrantLock monitor = new ReentrantLock();
     private final Map<Key, LockQueue> queues = new HashMap<>();
@@ -38,13 +39,17 @@ public final class LockTable {
     /// in only one at a time.
     private final Map<Integer, Waiter> waitingSessions = new HashMap<>();
 
-    /// All modes granted on each key since the term began; null once the history is dropped.
-    private @Nullable Map<Key, Integer> history;
+    private final SpilledOwners spilled;
+    private final LockHistory history = new LockHistory();
 
     /// A transaction, or the advisory locks of a session.
     public static final class Owner {
         private final long term;
-        private final Set<LockQueue> held = new HashSet<>();
+        final Set<LockQueue> held = new HashSet<>();
+
+        /// The size of `held` after the last spill.
+        int unspillable;
+
         private int session;
         private @Nullable Waiter waiting;
         private boolean isCancelled;
@@ -57,6 +62,11 @@ public final class LockTable {
         }
     }
 
+    /// @param heapLimit the heap bytes of one owner's row locks at which they spill
+    public LockTable(long heapLimit) {
+        spilled = new SpilledOwners(queues, heapLimit);
+    }
+
     /// Takes a lock. Returns false if it is not free and `isWaiting` is false.
     ///
     /// @param timeoutNanos 0 for no limit
@@ -67,7 +77,15 @@ public final class LockTable {
             if (request.isWaitForHolders()) {
                 return awaitHolders(owner, request, isWaiting, timeoutNanos);
             }
+            spilled.makeRoom(owner);
+            boolean isSpilled = spilled.isHeldByOthers(owner, request.key(), request.conflicts());
+            if (isSpilled && !isWaiting) {
+                return false;
+            }
             var queue = queues.computeIfAbsent(request.key(), LockQueue::new);
+            if (isSpilled || (isWaiting && !queue.isFree(owner, request.conflicts()))) {
+                spilled.restore(queue);
+            }
             // As in PostgreSQL, a NOWAIT request for a new mode does not overtake waiters.
             boolean mayPass =
                     isWaiting || (queue.holders.getOrDefault(owner, 0) & request.bit()) != 0;
@@ -94,7 +112,7 @@ public final class LockTable {
         // A holder from the previous term that has not reclaimed its lock is not waited for, so it
         // must not get the lock back.
         boolean isForAll = request.mode() == TableLockMode.AWAIT_ALL;
-        remember(
+        history.add(
                 request.key(),
                 1 << (isForAll ? TableLockMode.ACCESS_EXCLUSIVE : TableLockMode.SHARE));
         var queue = queues.get(request.key());
@@ -118,14 +136,7 @@ public final class LockTable {
     private void grant(LockQueue queue, Owner owner, LockRequest request) {
         owner.held.add(queue);
         queue.add(owner, request.bit());
-        remember(queue.key, request.bit());
-    }
-
-    private void remember(Key key, int modes) {
-        if (history != null) {
-            history.merge(key, modes, (a, b) -> a | b);
-            history = history.size() > HISTORY_MAX ? null : history;
-        }
+        history.add(queue.key, request.bit());
     }
 
     private void await(Waiter waiter, long timeoutNanos) {
@@ -230,6 +241,7 @@ public final class LockTable {
 
     /// Releases all locks of `owner` and ends its wait. The owner cannot take locks afterwards.
     public void release(Owner owner) {
+        SpilledLocks files;
         monitor.lock();
         try {
             owner.isReleased = true;
@@ -241,36 +253,49 @@ public final class LockTable {
                 wake(queue);
             }
             owner.held.clear();
+            history.unreserve(owner);
+            files = spilled.remove(owner);
         } finally {
             monitor.unlock();
+        }
+        // Deleting large files takes too long for the monitor.
+        if (files != null) {
+            files.close();
         }
     }
 
     /// Releases all but the given modes of the given keys.
     public void reduce(Owner owner, Map<Key, Integer> kept) {
-        change(() ->
-                kept.forEach((key, modes) -> {
-                    var queue = queues.get(key);
-                    if (queue != null && queue.holders.containsKey(owner)) {
-                        if (queue.holders.merge(owner, modes, (a, b) -> a & b) == 0) {
-                            queue.holders.remove(owner);
-                            owner.held.remove(queue);
-                        }
-                        wake(queue);
-                    }
-                }));
+        change(() -> kept.forEach((key, modes) -> reduce(owner, key, modes)));
+    }
+
+    private void reduce(Owner owner, Key key, int modes) {
+        if (LockRequest.isReservation(key)) {
+            history.unreserve(owner);
+            return;
+        }
+        var queue = spilled.reduce(owner, key, modes) ? queues.get(key) : null;
+        if (queue != null && queue.holders.containsKey(owner)) {
+            if (queue.holders.merge(owner, modes, (a, b) -> a & b) == 0) {
+                queue.holders.remove(owner);
+                owner.held.remove(queue);
+            }
+            wake(queue);
+        }
     }
 
     /// Atomically moves one owner's lock on a key to another owner.
     public void handOver(Owner from, Owner to, Key key) {
         change(() -> {
-            var queue = queues.get(key);
-            var modes = queue == null ? null : queue.holders.remove(from);
-            if (queue != null && modes != null) {
+            var queue = queues.computeIfAbsent(key, LockQueue::new);
+            spilled.restore(queue);
+            var modes = spilled.reduce(from, key, 0) ? queue.holders.remove(from) : null;
+            if (modes != null) {
                 from.held.remove(queue);
                 to.held.add(queue);
                 queue.add(to, modes);
             }
+            wake(queue);
         });
     }
 
@@ -278,19 +303,20 @@ public final class LockTable {
     /// new history.
     public void beginTerm(long term) {
         change(() -> {
-            var stale = new HashSet<Owner>();
+            var stale = new HashSet<>(spilled.owners());
+            stale.addAll(history.reservers());
             for (var queue : queues.values()) {
                 stale.addAll(queue.holders.keySet());
                 queue.waiters.forEach(waiter -> stale.add(waiter.owner));
             }
             stale.removeIf(owner -> owner.term >= term || owner.term == EVERY_TERM);
             stale.forEach(this::release);
-            history = new HashMap<>();
+            history.begin();
         });
     }
 
     public void forgetHistory() {
-        change(() -> history = null);
+        change(history::forget);
     }
 
     /// Grants an owner the locks that it held under the previous leader, if no conflicting lock was
@@ -298,20 +324,33 @@ public final class LockTable {
     public boolean reclaim(Owner owner, Map<Key, Integer> locks) {
         return read(() -> {
             checkOpen(owner);
-            for (var lock : locks.entrySet()) {
-                int conflicts = LockRequest.conflicts(lock.getKey(), lock.getValue());
-                if (history == null || (history.getOrDefault(lock.getKey(), 0) & conflicts) != 0) {
-                    return false;
-                }
-                var queue = queues.computeIfAbsent(lock.getKey(), LockQueue::new);
-                if (!queue.isFree(owner, conflicts)) {
-                    return false;
-                }
-                owner.held.add(queue);
-                queue.add(owner, lock.getValue());
-            }
-            return true;
+            spilled.makeRoom(owner);
+            return locks.entrySet().stream()
+                    .allMatch(lock -> reclaim(owner, lock.getKey(), lock.getValue()));
         });
+    }
+
+    private boolean reclaim(Owner owner, Key key, int modes) {
+        if (LockRequest.isReservation(key)) {
+            return history.reserve(owner, key);
+        }
+        int conflicts = LockRequest.conflicts(key, modes);
+        if (history.mayHaveGranted(key, conflicts)
+                || spilled.isHeldByOthers(owner, key, conflicts)) {
+            return false;
+        }
+        var queue = queues.computeIfAbsent(key, LockQueue::new);
+        if (!queue.isFree(owner, conflicts)) {
+            return false;
+        }
+        owner.held.add(queue);
+        queue.add(owner, modes);
+        return true;
+    }
+
+    /// Whether a request must wait until an owner has reclaimed its spilled locks.
+    public boolean isReserved(LockRequest request) {
+        return history.isReserved(request.key());
     }
 
     public void detach(Owner owner) {
@@ -338,13 +377,14 @@ public final class LockTable {
         });
     }
 
-    /// Returns the number of held row locks.
-    public int rowLocks() {
+    /// Returns an estimate of the number of held row locks; 0 only if there is none.
+    public long rowLocks() {
         return read(() ->
-                queues.values().stream()
-                        .filter(queue -> LockRequest.isRow(queue.key))
-                        .mapToInt(queue -> queue.holders.size())
-                        .sum());
+                spilled.count()
+                        + queues.values().stream()
+                                .filter(queue -> LockRequest.isRow(queue.key))
+                                .mapToInt(queue -> queue.holders.size())
+                                .sum());
     }
 
     public @Nullable LockStatus awaited(Owner owner) {

@@ -1,0 +1,149 @@
+package dev.mainstay.sql.txn.lock;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.spill.RunMerger;
+import dev.mainstay.sql.spill.SpillMap;
+import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// The row locks of one owner that have left the heap: the exact modes of each key. Thread-safe.
+///
+/// Each version in the map adds modes or releases modes, so taking a lock reads no file. Runs are
+/// merged on a thread of their own, because callers hold locks that all sessions need.
+public final class SpilledLocks implements AutoCloseable {
+
+    private static final int MODE_BITS = 8;
+    private static final int ALL_MODES = (1 << MODE_BITS) - 1;
+
+    private final SpillMap changes;
+    private long count;
+    private boolean isMerging;
+
+    /// Whether the last write to the disk has failed.
+    private boolean isDiskFull;
+
+    /// Combines the versions of a key, newest first. A tag holds the added modes in its low bits,
+    /// and the released modes above them.
+    private static final class Fold implements LongPredicate {
+
+        private int modes;
+        private int released;
+
+        @Override
+        public boolean test(long tag) {
+            modes |= (int) tag & ALL_MODES & ~released;
+            released |= (int) (tag >> MODE_BITS);
+            return released == ALL_MODES;
+        }
+    }
+
+    /// @param heapLimit the bytes of released locks that are collected before they are written
+    public SpilledLocks(long heapLimit) {
+        changes = new SpillMap(heapLimit, TempFile::ofNode);
+    }
+
+    /// Adds the modes of each key. Fails with 53100 on a full disk, and may then have added them.
+    public synchronized void addAll(Map<Key, Integer> locks) {
+        if (isDiskFull) {
+            flush();
+        }
+        locks.forEach((key, modes) -> changes.add(key.bytes(), modes, null));
+        count += locks.size();
+        flush();
+    }
+
+    /// Releases all but the given modes of a key. Returns false, and keeps the modes, if a disk
+    /// failure prevents that.
+    public synchronized boolean reduce(Key key, int kept) {
+        try {
+            if ((modes(key) & ~kept) == 0) {
+                return true;
+            }
+            if (isDiskFull) {
+                return false;
+            }
+            // The node's heap is not asked, since that may wait.
+            if (changes.isAboveLimit()) {
+                flush();
+            }
+        } catch (SqlException _) {
+            return false;
+        }
+        changes.add(key.bytes(), (long) (ALL_MODES & ~kept) << MODE_BITS, null);
+        count--;
+        return true;
+    }
+
+    public synchronized int modes(Key key) {
+        if (changes.findTag(key.bytes(), SpillMap.NEWEST) == SpillMap.NO_TAG) {
+            return 0;
+        }
+        var fold = new Fold();
+        changes.findTag(key.bytes(), fold);
+        return fold.modes;
+    }
+
+    /// Returns an estimate of the number of locks.
+    synchronized long count() {
+        return Math.max(1, count);
+    }
+
+    /// Returns the next locks in the order of their keys; none at the end.
+    ///
+    /// @param after the last key of the previous piece; null at the beginning
+    public synchronized SequencedMap<Key, Integer> piece(@Nullable Key after, int size) {
+        var piece = new LinkedHashMap<Key, Integer>();
+        var cursor =
+                changes.cursor(
+                        after == null ? new byte[0] : after.successor().bytes(), null, false);
+        for (var key = cursor.peek(); key != null && piece.size() < size; key = cursor.peek()) {
+            var fold = new Fold();
+            cursor.take(key, fold);
+            if (fold.modes != 0) {
+                piece.put(Key.wrap(key), fold.modes);
+            }
+        }
+        return piece;
+    }
+
+    private void flush() {
+        isDiskFull = true;
+        changes.flush();
+        isDiskFull = false;
+        var merger = isMerging ? null : changes.dueMerge();
+        if (merger != null) {
+            Thread.ofPlatform().name("sql-lock-merge").daemon().start(() -> merge(merger));
+            isMerging = true;
+        }
+    }
+
+    private void merge(RunMerger first) {
+        try {
+            for (var merger = first; merger != null; merger = finish(merger)) {
+                merger.write();
+            }
+        } catch (SqlException _) {
+            // The locks were released, or the disk is full. The next flush tries again.
+            synchronized (this) {
+                isMerging = false;
+            }
+        }
+    }
+
+    private synchronized @Nullable RunMerger finish(RunMerger merger) {
+        changes.finish(merger);
+        var next = changes.dueMerge();
+        isMerging = next != null;
+        return next;
+    }
+
+    @Override
+    public synchronized void close() {
+        changes.close();
+    }
+}
