@@ -4,6 +4,7 @@ import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.StateMachine;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -13,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides when to flush the state and purge the log. It counts bytes of log. Ratis' own trigger
-/// counts entries from the purge point, and would flush continuously while purging is held back.
-/// [#applied] runs on the apply thread, which never waits for a flush.
+/// Decides when to flush the state and purge the log. It counts the [ReplayCost]. Ratis' own
+/// trigger counts entries from the purge point, and would flush continuously while purging is held
+/// back. [#applied] runs on the apply thread, which never waits for a flush.
 ///
 /// The state is also flushed once after the replay at startup. Otherwise a member that crashes
 /// repeatedly would replay more each time.
@@ -50,11 +51,10 @@ final class Checkpoints implements AutoCloseable {
     private final LogRetention kept;
     private final LogRetention keptWhenFull;
     private final ExecutorService workers;
-    private final long bytesBetween;
     private final AtomicBoolean isUnderWay = new AtomicBoolean();
 
     // Apply thread only.
-    private long bytesSince;
+    private final ReplayCost unflushed;
 
     private boolean isReplayOver;
 
@@ -71,14 +71,17 @@ final class Checkpoints implements AutoCloseable {
         long little = plan.settings().diskReserveBytes() / KEPT_OF_RESERVE;
         this.keptWhenFull = new LogRetention(Math.min(little, kept.bytes()), kept.entries());
         this.workers = workers;
-        this.bytesBetween = plan.settings().checkpointBytes();
+        this.unflushed =
+                new ReplayCost(
+                        plan.settings().checkpointBytes(),
+                        ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime);
     }
 
     void applied(int bytes) {
-        boolean isReplayed = endsReplay() && bytesSince > REPLAY_BYTES_MAX;
-        bytesSince += bytes;
-        if ((isReplayed || bytesSince >= bytesBetween) && start()) {
-            bytesSince = 0;
+        boolean isReplayed = endsReplay() && unflushed.bytes() > REPLAY_BYTES_MAX;
+        unflushed.add(bytes);
+        if ((isReplayed || unflushed.isFlushDue()) && start()) {
+            unflushed.reset();
         }
     }
 
