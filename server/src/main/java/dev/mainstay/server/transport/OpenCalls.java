@@ -9,18 +9,23 @@ import java.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Counts the unary calls that are not answered yet. A stopping node waits for them, and for those
 /// that clients send before they receive GOAWAY.
 final class OpenCalls extends ServerStreamTracer.Factory {
 
+    private static final Logger LOG = LoggerFactory.getLogger(OpenCalls.class);
+
     /// A client with an open stream is assumed to have received GOAWAY after this much silence.
     private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private final AtomicInteger open = new AtomicInteger();
+    /// The methods of the open unary calls.
+    private final Map<OneCall, String> open = new ConcurrentHashMap<>();
 
     /// The number of open streams by client address; no entry for none.
     private final Map<SocketAddress, Integer> streams = new ConcurrentHashMap<>();
@@ -44,7 +49,7 @@ final class OpenCalls extends ServerStreamTracer.Factory {
         public void serverCallStarted(ServerCallInfo<?, ?> call) {
             isCounted = call.getMethodDescriptor().getType() == MethodType.UNARY;
             if (isCounted) {
-                var _ = open.incrementAndGet();
+                open.put(this, call.getMethodDescriptor().getFullMethodName());
                 lastBegun = System.nanoTime();
                 return;
             }
@@ -57,7 +62,7 @@ final class OpenCalls extends ServerStreamTracer.Factory {
         @Override
         public void streamClosed(Status status) {
             if (isCounted) {
-                var _ = open.decrementAndGet();
+                open.remove(this);
             } else if (client != null) {
                 streams.computeIfPresent(client, (_, count) -> count == 1 ? null : count - 1);
             }
@@ -75,10 +80,18 @@ final class OpenCalls extends ServerStreamTracer.Factory {
         while (System.nanoTime() - deadline < 0 && isBusy(connections.getAsInt())) {
             TimeUnit.MILLISECONDS.sleep(10);
         }
+        if (!open.isEmpty()) {
+            LOG.warn(
+                    "stops without answering these calls: {}",
+                    open.values().stream()
+                            .collect(
+                                    Collectors.groupingBy(
+                                            method -> method, Collectors.counting())));
+        }
     }
 
     private boolean isBusy(int connections) {
-        return open.get() > 0
+        return !open.isEmpty()
                 || connections > streams.size()
                 || (connections > 0 && System.nanoTime() - lastBegun < QUIET_NANOS);
     }

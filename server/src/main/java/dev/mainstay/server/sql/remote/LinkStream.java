@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -219,10 +220,14 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     /// Closes the stream at once. Any thread.
     void close() {
         markBroken();
-        eventLoop.execute(() -> {
-            if (call != null) {
-                call.cancel("another member leads", null);
-            }
-        });
+        try {
+            eventLoop.execute(() -> {
+                if (call != null) {
+                    call.cancel("another member leads", null);
+                }
+            });
+        } catch (RejectedExecutionException _) {
+            // The node has stopped since the stream was retired, and its channels are closed.
+        }
     }
 }
