@@ -4,7 +4,8 @@ export SANDBOX=$PWD LC_ALL=C.UTF-8 PSQLRC=/dev/null
 # Debian's Python comes first, because it has psycopg2.
 export PATH=$SANDBOX/bin:$JAVA_HOME/bin:/usr/bin:/usr/sbin:$PATH
 export NODE_PATH=$CHECKOUT/jepsen/src/test/node/node_modules
-export MAINSTAY_JAVA_OPTS=-XX:TieredStopAtLevel=1
+# All hosts are this one machine, so each node gets the smallest heap.
+export MAINSTAY_JAVA_OPTS='-XX:TieredStopAtLevel=1 -Xmx752m'
 
 mkdir -p bin db{1,2,3,4}/{run,var/lib/mainstay}
 install "$CHECKOUT/jepsen/src/test/resources/manual/mainstay" bin/mainstay

@@ -6,9 +6,10 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.util.List;
+import java.util.Set;
 import javax.management.NotificationEmitter;
 
-/// Halts the node when a garbage collection leaves almost no heap free.
+/// Halts the node when a full garbage collection leaves almost no heap free.
 ///
 /// At that point any small allocation may have failed, in the middle of changing a shared structure
 /// or in a library that swallows the error. An `OutOfMemoryError` at any other time comes from one
@@ -21,6 +22,9 @@ final class HeapExhaustion {
     /// free although nothing can be allocated in it.
     private static final int MIN_FREE_DIVISOR = 24;
 
+    /// These collectors leave old garbage behind. No allocation fails before a full collection.
+    private static final Set<String> PARTIAL = Set.of("G1 Young Generation", "G1 Concurrent GC");
+
     private HeapExhaustion() {}
 
     static void watch() {
@@ -30,7 +34,8 @@ final class HeapExhaustion {
                         .map(MemoryPoolMXBean::getName)
                         .toList();
         for (var collector : ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class)) {
-            if (collector instanceof NotificationEmitter emitter) {
+            if (collector instanceof NotificationEmitter emitter
+                    && !PARTIAL.contains(collector.getName())) {
                 emitter.addNotificationListener((_, _) -> check(collector, pools), null, null);
             }
         }

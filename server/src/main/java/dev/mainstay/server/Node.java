@@ -205,6 +205,11 @@ public final class Node implements AutoCloseable {
                     "the data directory %s belongs to member %s, not to a node called '%s'"
                             .formatted(config.directory(), identity.member(), config.name()));
         }
+        LOG.info(
+                "starts with a heap of {} MiB, a block cache of {} MiB and write buffers of {} MiB",
+                Runtime.getRuntime().maxMemory() >> 20,
+                config.storage().blockCacheBytes() >> 20,
+                config.storage().writeBufferBytes() >> 20);
         var node = new Node(config, identity);
         node.log.beforeTransfer(node.sql::holdBack);
         LOG.info(

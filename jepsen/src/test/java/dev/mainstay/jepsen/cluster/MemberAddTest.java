@@ -65,7 +65,8 @@ class MemberAddTest {
 
     private Process join(int port, String member) throws IOException {
         var config = folder.resolve("node.conf");
-        Files.writeString(config, "node.name = late\nlisten.sql_port = " + port + "\n");
+        Files.writeString(
+                config, "node.name = late\nmemory.total = 1GiB\nlisten.sql_port = " + port + "\n");
         var program = Path.of(System.getProperty("mainstay.home"), "bin", "mainstay");
         return new ProcessBuilder(
                         program.toString(),

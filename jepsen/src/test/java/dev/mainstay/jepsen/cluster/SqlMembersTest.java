@@ -164,7 +164,10 @@ class SqlMembersTest {
     private NodeProcess start(List<String> answer, String name, int port) throws IOException {
         var own = Files.createTempDirectory(folder, name);
         var config = own.resolve("node.conf");
-        Files.writeString(config, "node.name = %s\nlisten.sql_port = %d\n".formatted(name, port));
+        Files.writeString(
+                config,
+                "node.name = %s\nmemory.total = 1GiB\nlisten.sql_port = %d\n"
+                        .formatted(name, port));
         var line = new ArrayList<>(List.of(answer.getFirst().split(" ", -1)));
         line.set(0, Path.of(System.getProperty("mainstay.home"), line.getFirst()).toString());
         line.set(line.indexOf("FILE"), config.toString());

@@ -3,6 +3,7 @@ package dev.mainstay.server.cli;
 import dev.mainstay.server.config.BadConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,7 +25,29 @@ public final class Cli {
 
     /// Runs one command and returns the exit code. A node's command returns only when it failed.
     public static int run(String[] args, NodeStarter starter) {
+        if (args.length == 3
+                && args[0].equals("server")
+                && args[1].equals("--config")
+                && !args[2].startsWith("-")) {
+            return restart(Path.of(args[2]), starter);
+        }
         return commands(starter).execute(args);
+    }
+
+    /// Runs a node without picocli, whose classes are too old for the class cache. Loading them
+    /// would take a sixth of a restart.
+    private static int restart(Path config, NodeStarter starter) {
+        var err = new PrintWriter(System.err, false, System.err.charset());
+        try {
+            return new ServerCommand(starter, config).call();
+        } catch (CommandFailure | BadConfig e) {
+            return say(err, String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            return say(err, FileErrors.of(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return say(err, "interrupted");
+        }
     }
 
     static CommandLine commands(NodeStarter starter) {

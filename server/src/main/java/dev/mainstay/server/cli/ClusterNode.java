@@ -2,6 +2,7 @@ package dev.mainstay.server.cli;
 
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
+import dev.mainstay.server.config.MemoryPlan;
 import dev.mainstay.server.config.NodeConfig;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -21,12 +22,14 @@ final class ClusterNode {
 
     private final Path folder;
     private final NodeConfig config;
+    private final MemoryPlan memory;
     private final @Nullable LaunchCommand launch;
 
     /// @param launch null when no process will be started
     ClusterNode(Path folder, @Nullable LaunchCommand launch) throws BadConfig {
         this.folder = folder;
         this.config = ConfigLoader.load(folder.resolve("node.conf"));
+        this.memory = ConfigLoader.planMemory(folder.resolve("node.conf"), false);
         this.launch = launch;
     }
 
@@ -68,7 +71,7 @@ final class ClusterNode {
         }
         var process =
                 Objects.requireNonNull(launch)
-                        .run(journal, "server", "--config", folder + "/node.conf");
+                        .run(memory, journal, "server", "--config", folder + "/node.conf");
         var found = OsProcess.find(process.pid());
         if (found.isEmpty()) {
             throw new CommandFailure(name() + " ended at once: " + lastLine());

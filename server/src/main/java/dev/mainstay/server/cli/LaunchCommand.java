@@ -1,5 +1,6 @@
 package dev.mainstay.server.cli;
 
+import dev.mainstay.server.config.MemoryPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,10 +9,12 @@ import java.util.List;
 
 /// The command that runs a node's process.
 ///
-/// @param words everything before the node's own arguments
-record LaunchCommand(List<String> words) {
+/// @param java the program and its default options
+/// @param words what follows the node's memory sizes, up to the node's own arguments
+record LaunchCommand(List<String> java, List<String> words) {
 
     LaunchCommand {
+        java = List.copyOf(java);
         words = List.copyOf(words);
     }
 
@@ -22,24 +25,24 @@ record LaunchCommand(List<String> words) {
         if (home == null) {
             throw new CommandFailure("start it as bin/mainstay");
         }
-        var words = new ArrayList<String>();
+        var java = new ArrayList<String>();
         // A new session, so that the terminal's hang-up and Ctrl-C do not reach the node. `setsid`
         // execs the command, so the process id stays the same.
         if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
-            words.add("/usr/bin/setsid");
+            java.add("/usr/bin/setsid");
         }
-        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.add("@" + Path.of(home, "bin", "jvm.options"));
+        java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        java.add("@" + Path.of(home, "bin", "jvm.options"));
         var built = Path.of(home, "server", "target", "mainstay.aot").toString();
         var cache = Path.of(System.getProperty("mainstay.cache", built));
         if (Files.exists(cache)) {
-            words.add("-XX:AOTCache=" + cache);
+            java.add("-XX:AOTCache=" + cache);
         }
-        words.addAll(extraOptions());
+        var words = new ArrayList<>(extraOptions());
         words.add("-cp");
         words.add(System.getProperty("java.class.path"));
         words.add("dev.mainstay.server.Main");
-        return new LaunchCommand(words);
+        return new LaunchCommand(java, words);
     }
 
     private static List<String> extraOptions() {
@@ -50,8 +53,10 @@ record LaunchCommand(List<String> words) {
     }
 
     /// Starts the process, which outlives this one. Its output is appended to the journal.
-    Process run(Path journal, String... arguments) throws IOException {
-        var command = new ArrayList<>(words);
+    Process run(MemoryPlan memory, Path journal, String... arguments) throws IOException {
+        var command = new ArrayList<>(java);
+        command.addAll(memory.jvmOptions());
+        command.addAll(words);
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -86,6 +86,12 @@ final class ServerCommand implements Callable<Integer> {
         this.starter = starter;
     }
 
+    /// Creates the command `server --config FILE`.
+    ServerCommand(NodeStarter starter, Path file) {
+        this(starter);
+        this.file = file;
+    }
+
     @Override
     public Integer call() throws CommandFailure, BadConfig, IOException, InterruptedException {
         if (isPrinting) {

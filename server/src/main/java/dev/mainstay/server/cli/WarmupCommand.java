@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.telemetry.Journal;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -44,7 +45,7 @@ final class WarmupCommand implements Callable<Integer> {
         for (int node = 0; node < NODES; node++) {
             configs.add(config(folder.resolve("n" + node), "n" + node));
         }
-        start(configs);
+        start(withTls(configs));
         for (var config : configs) {
             awaitReady(config);
         }
@@ -60,13 +61,35 @@ final class WarmupCommand implements Callable<Integer> {
         return calls > 0 ? 0 : 1;
     }
 
+    /// Gives the nodes certificates of one authority. They then use TLS with each other, while the
+    /// clients on this machine do not, so the class cache holds the code for both.
+    private static List<NodeConfig> withTls(List<NodeConfig> configs) throws IOException {
+        for (var config : configs) {
+            Files.createDirectories(config.directory());
+        }
+        var authority = CertificateAuthority.create(configs.getFirst().directory());
+        var certified = new ArrayList<NodeConfig>();
+        for (var config : configs) {
+            if (!CertificateAuthority.isIn(config.directory())) {
+                var keys = CertificateAuthority.newKeys();
+                var files =
+                        authority.issueForNode(
+                                config.name(),
+                                config.advertise().host(),
+                                keys.getPublic().getEncoded());
+                var _ = CertificateAuthority.adopt(config.directory(), files, keys.getPrivate());
+            }
+            certified.add(OwnCertificates.use(config));
+        }
+        return certified;
+    }
+
     private void start(List<NodeConfig> configs)
             throws StartRefused, IOException, InterruptedException {
         var members = configs.stream().map(MemberAddresses::newMember).toList();
         long group = MemberAddresses.newNumber();
         for (int node = 0; node < NODES; node++) {
             var config = configs.get(node);
-            Files.createDirectories(config.directory());
             starter.writeBootstrap(
                     config.directory(),
                     new BootstrapOptions(group, members.get(node).id(), members));

@@ -8,7 +8,8 @@
 /// - Local clusters: [ClusterCommand], [LocalCluster], [ClusterFolder], [ClusterNode],
 ///   [NewCluster], [LocalRecovery], [LaunchCommand], [OsProcess].
 /// - Error messages: [CommandFailure], [UsageErrors], [ConnectionErrors], [FileErrors].
-/// - The build's training run: [WarmupCommand], [WarmupLoad], [WarmupSql].
+/// - The build's training run: [WarmupCommand], [WarmupLoad], [WarmupSql]. Before it, [UnsignJars]
+///   makes all libraries fit for the class cache.
 ///
 /// Runs on the main thread. It never links the node's classes: a [NodeStarter] is passed in, and a
 /// running node is reached only through its ports.

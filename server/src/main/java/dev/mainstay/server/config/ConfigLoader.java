@@ -27,12 +27,23 @@ public final class ConfigLoader {
     }
 
     public static NodeConfig load(Path file) throws BadConfig {
+        return load(parse(file), file.toAbsolutePath().normalize().resolveSibling(""));
+    }
+
+    /// Returns the memory of a node that is about to be started with this file.
+    ///
+    /// @param isAlone whether the node has its machine for itself. Without `memory.total` it then
+    ///   takes most of the machine, and otherwise the least that a node needs
+    public static MemoryPlan planMemory(Path file, boolean isAlone) throws BadConfig {
+        long total = isAlone ? MachineLimits.detect().memoryShare() : MemoryPlan.TOTAL_MIN;
+        return read(parse(file)).memory(total, null);
+    }
+
+    private static Config parse(Path file) throws BadConfig {
         try {
             // Without this a missing file is an empty configuration.
             var options = ConfigParseOptions.defaults().setAllowMissing(false);
-            return load(
-                    ConfigFactory.parseFile(file.toFile(), options),
-                    file.toAbsolutePath().normalize().resolveSibling(""));
+            return ConfigFactory.parseFile(file.toFile(), options);
         } catch (ConfigException.IO e) {
             var why = cause(e);
             var named = why.startsWith(file.toString()) ? why : file + ": " + why;
@@ -44,8 +55,14 @@ public final class ConfigLoader {
 
     /// @param folder what a relative `node.directory` is relative to
     public static NodeConfig load(Config raw, Path folder) throws BadConfig {
+        return read(raw).build(folder);
+    }
+
+    private static ConfigLoader read(Config raw) throws BadConfig {
         try {
-            return new ConfigLoader(raw.resolve()).build(folder);
+            var loader = new ConfigLoader(raw.resolve());
+            loader.readAll();
+            return loader;
         } catch (ConfigException.UnresolvedSubstitution e) {
             throw new BadConfig(firstLine(e));
         }
@@ -60,7 +77,7 @@ public final class ConfigLoader {
         }
     }
 
-    private NodeConfig build(Path folder) throws BadConfig {
+    private void readAll() throws BadConfig {
         for (var entry : config.entrySet()) {
             var key = String.join(".", ConfigUtil.splitPath(entry.getKey()));
             known(key, " (" + entry.getValue().origin().description() + ")");
@@ -68,6 +85,9 @@ public final class ConfigLoader {
         for (var setting : NodeSettings.all().values()) {
             read(setting);
         }
+    }
+
+    private NodeConfig build(Path folder) throws BadConfig {
         var listen = listen();
         return new NodeConfig(
                 text("node.name"),
@@ -140,11 +160,21 @@ public final class ConfigLoader {
     }
 
     private NodeConfig.Storage storage() throws BadConfig {
+        long heap = Runtime.getRuntime().maxMemory();
+        var memory = memory(MemoryPlan.totalFor(heap, MachineLimits.detect().memoryShare()), heap);
         return new NodeConfig.Storage(
-                number("memory.block_cache"),
-                number("memory.write_buffer"),
+                memory.blockCacheBytes(),
+                memory.writeBufferBytes(),
                 number("disk.write_rate"),
                 small("disk.background_jobs"));
+    }
+
+    private MemoryPlan memory(long defaultTotal, @Nullable Long heap) throws BadConfig {
+        return MemoryPlan.of(
+                has("memory.total") ? number("memory.total") : defaultTotal,
+                heap,
+                (Long) values.get("memory.block_cache"),
+                (Long) values.get("memory.write_buffer"));
     }
 
     private NodeConfig.Retention retention() throws BadConfig {

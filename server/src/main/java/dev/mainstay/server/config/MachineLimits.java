@@ -3,11 +3,8 @@ package dev.mainstay.server.config;
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
-/// Derives defaults from the size of this machine or container. Three nodes must fit on one laptop,
-/// so a node takes a small share.
+/// Derives defaults from the size of this machine or container.
 record MachineLimits(int processors, long memoryBytes) {
-
-    private static final long MIB = 1024 * 1024;
 
     static MachineLimits detect() {
         var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
@@ -15,8 +12,10 @@ record MachineLimits(int processors, long memoryBytes) {
                 Runtime.getRuntime().availableProcessors(), system.getTotalMemorySize());
     }
 
-    String blockCache() {
-        return Math.max(32, memoryBytes / 64 / MIB) + " MiB";
+    /// Returns the memory of a node that has this machine for itself. The rest is for the operating
+    /// system, whose page cache holds the log and compressed data.
+    long memoryShare() {
+        return Math.max(MemoryPlan.TOTAL_MIN, memoryBytes / 4 * 3);
     }
 
     String writeRate() {

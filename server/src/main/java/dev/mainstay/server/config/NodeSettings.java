@@ -46,6 +46,7 @@ public final class NodeSettings {
         all.addAll(addresses());
         all.addAll(availability());
         all.addAll(disk());
+        all.addAll(memory());
         all.addAll(limits());
         all.addAll(security());
         return all;
@@ -223,17 +224,26 @@ public final class NodeSettings {
                         new SettingType.Whole(1, 1_000),
                         MachineLimits.detect().backgroundJobs(),
                         "half the processors, at least 2",
-                        "Number of RocksDB flushes and compactions that run at one time."),
-                of(
+                        "Number of RocksDB flushes and compactions that run at one time."));
+    }
+
+    private static List<NodeSetting> memory() {
+        return List.of(
+                derived(
+                        "memory.total",
+                        new SettingType.Bytes(MemoryPlan.TOTAL_MIN, 64 * TIB),
+                        "three quarters of the machine or container; 1 GiB in a local cluster",
+                        "Memory that this node may use. The heap, the block cache and the write"
+                            + " buffers follow from it. Set it if the node shares its machine."),
+                derived(
                         "memory.block_cache",
                         new SettingType.Bytes(MIB, TIB),
-                        MachineLimits.detect().blockCache(),
-                        "a 64th of the machine's memory, at least 32 MiB",
+                        "what the other parts leave of memory.total, at least 64 MiB",
                         "Memory for caching data that was read from disk."),
-                of(
+                derived(
                         "memory.write_buffer",
                         new SettingType.Bytes(MIB, 64 * GIB),
-                        "32 MiB",
+                        "a 32nd of memory.total, at most 256 MiB",
                         "Memory for writes that are not flushed yet."));
     }
 

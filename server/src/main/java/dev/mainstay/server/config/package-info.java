@@ -1,5 +1,6 @@
 /// A node's configuration: read once, validated once, immutable. [NodeSettings] lists the settings,
-/// and [ConfigLoader] turns a file into a [NodeConfig].
+/// and [ConfigLoader] turns a file into a [NodeConfig]. [MemoryPlan] divides the node's memory, and
+/// [HeapOptions] tells the launcher the heap's part.
 @NullMarked
 package dev.mainstay.server.config;
 

@@ -26,8 +26,7 @@ import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 /// Reads and writes certificates and private keys in PEM form, as openssl does. Every error names
 /// the file.
 ///
-/// Only keys in the forms older than PKCS #8 need Bouncy Castle. Its jars are signed, so the class
-/// cache cannot hold their classes, and loading the first one takes tenths of a second.
+/// Only keys in the forms older than PKCS #8 need Bouncy Castle.
 final class PemFiles {
 
     private static final Pattern KEY =

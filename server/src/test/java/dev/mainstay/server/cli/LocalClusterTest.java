@@ -32,7 +32,8 @@ class LocalClusterTest {
             new LaunchCommand(
                     List.of(
                             "/usr/bin/setsid",
-                            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                            Path.of(System.getProperty("java.home"), "bin", "java").toString()),
+                    List.of(
                             "-ea",
                             "-XX:TieredStopAtLevel=1",
                             "-XX:+UseSerialGC",

@@ -12,7 +12,7 @@ class MachineLimitsTest {
     void aSmallMachine_getsTheLeastThatWorks() {
         var machine = new MachineLimits(1, GIB);
 
-        assertThat(machine.blockCache()).isEqualTo("32 MiB");
+        assertThat(machine.memoryShare()).isEqualTo(GIB);
         assertThat(machine.writeRate()).isEqualTo("64 MiB");
         assertThat(machine.backgroundJobs()).isEqualTo("2");
     }
@@ -21,7 +21,7 @@ class MachineLimitsTest {
     void aLargeMachine_getsMoreByItsSize() {
         var machine = new MachineLimits(16, 128 * GIB);
 
-        assertThat(machine.blockCache()).isEqualTo("2048 MiB");
+        assertThat(machine.memoryShare()).isEqualTo(96 * GIB);
         assertThat(machine.writeRate()).isEqualTo("512 MiB");
         assertThat(machine.backgroundJobs()).isEqualTo("8");
     }

@@ -6,6 +6,7 @@ import dev.mainstay.sql.error.SqlState;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import javax.management.NotificationEmitter;
 
@@ -24,7 +25,10 @@ public final class NodeHeap {
     public static final int LARGE = 1 << 20;
 
     public static final NodeHeap OF_PROCESS =
-            new NodeHeap(NodeHeap::used, Runtime.getRuntime().maxMemory(), System::gc);
+            new NodeHeap(
+                    ForcedCollection::usedBytes,
+                    Runtime.getRuntime().maxMemory(),
+                    ForcedCollection::run);
 
     // `Interrupts` notices a full collection at once, but may miss a young one.
     static {
@@ -42,8 +46,7 @@ public final class NodeHeap {
     /// once.
     private static final int GAIN = 16;
 
-    /// A forced collection stops all threads, so the next one waits n times as long as the last one
-    /// took.
+    /// A forced collection is costly, so the next one waits n times as long as the last one took.
     private static final int PAUSE = 5;
 
     /// The longest wait between forced collections, unless a collection itself took longer.
@@ -58,7 +61,7 @@ public final class NodeHeap {
 
     private final LongSupplier used;
     private final long max;
-    private final Runnable collector;
+    private final LongConsumer collector;
 
     /// Each thread's last reservation, which it may not have allocated yet.
     private final Map<Thread, Reservation> reservations = new ConcurrentHashMap<>();
@@ -81,7 +84,8 @@ public final class NodeHeap {
     private record Reservation(long bytes, long nanos, long allocated) {}
 
     /// @param used how many bytes of `max` are taken, garbage included
-    NodeHeap(LongSupplier used, long max, Runnable collector) {
+    /// @param collector collects garbage until at most the given bytes are taken, or none is left
+    NodeHeap(LongSupplier used, long max, LongConsumer collector) {
         this.used = used;
         this.max = max;
         this.collector = collector;
@@ -131,11 +135,6 @@ public final class NodeHeap {
         return new SqlException(SqlState.OUT_OF_MEMORY, "out of memory")
                 .withDetail(detail)
                 .withHint("Try again later, or with less data at a time.");
-    }
-
-    private static long used() {
-        var runtime = Runtime.getRuntime();
-        return runtime.totalMemory() - runtime.freeMemory();
     }
 
     /// Reserves room for an allocation. Fails with 53200 if there is none.
@@ -228,7 +227,7 @@ public final class NodeHeap {
                 return false;
             }
             if (isFull && !users.isEvicting() && System.nanoTime() - nextCollection >= 0) {
-                collect();
+                collect(bytes);
                 // Only now is it known that the heap is filled by live objects.
                 if (!isFree(bytes + max / GAIN) && (caller == null || !evict(bytes))) {
                     return false;
@@ -264,9 +263,9 @@ public final class NodeHeap {
         return true;
     }
 
-    private void collect() {
+    private void collect(long bytes) {
         long begin = System.nanoTime();
-        collector.run();
+        collector.accept(max - max / RESERVE - max / GAIN - bytes);
         long end = System.nanoTime();
         nextCollection = end + Math.clamp(PAUSE_MAX_NANOS, end - begin, PAUSE * (end - begin));
 

@@ -1,5 +1,5 @@
 /// Limits the memory of SQL on a node's heap, which all sessions share with the store and the log.
-/// Start at [NodeHeap].
+/// Start at [NodeHeap]. [ForcedCollection] finds out how much of the heap is live.
 @NullMarked
 package dev.mainstay.sql.memory;
 

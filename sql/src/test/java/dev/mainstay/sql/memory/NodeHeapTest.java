@@ -17,7 +17,7 @@ class NodeHeapTest {
             new NodeHeap(
                     () -> live + garbage,
                     900 * MB,
-                    () -> {
+                    _ -> {
                         garbage = 0;
                         collections++;
                     });

@@ -44,7 +44,8 @@ record NodeLaunch(Path home, Optional<Path> classes) {
             throws IOException {
         var line = new ArrayList<String>();
         if (classes.isEmpty()) {
-            environment.put("MAINSTAY_JAVA_OPTS", String.join(" ", jvmOptions));
+            // The nodes share this machine. A node with the smallest heap is small in all parts.
+            environment.put("MAINSTAY_JAVA_OPTS", "-Xmx752m " + String.join(" ", jvmOptions));
             line.add(program().toString());
         } else {
             line.addAll(java(jvmOptions));
