@@ -11,7 +11,7 @@
 /// - Isolation: [ListAppend], [Transactions], [VersionOrder], [Observations], [DependencyGraph],
 ///   [Cycles].
 /// - One workload each: [BankChecker], [CounterChecker], [SetChecker], [RulesChecker],
-///   [LeaseChecker], [LockChecker], [WatchChecker], [ReadModesChecker].
+///   [LeaseChecker], [LockChecker], [WatchChecker], [ReadModesChecker], [LargeTransactionChecker].
 /// - All workloads: [Availability], [RecoveryChecker], [RevisionFloor].
 @NullMarked
 package dev.mainstay.jepsen.checker;

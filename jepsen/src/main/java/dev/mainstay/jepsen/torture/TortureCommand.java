@@ -50,7 +50,7 @@ final class TortureCommand implements Callable<Integer> {
             names = "--workload",
             split = ",",
             paramLabel = "NAME",
-            description = "The workloads to run, from --list (default: all).")
+            description = "The workloads to run, from --list (default: all but the heavy ones).")
     private @Nullable List<String> workloads;
 
     @Option(
@@ -216,7 +216,7 @@ final class TortureCommand implements Callable<Integer> {
     private List<String> wishedWorkloads(Optional<Mutant> planted) throws Refused {
         var names = workloads;
         if (names == null) {
-            names = planted.map(Mutant::workloads).orElseGet(Workloads::names);
+            names = planted.map(Mutant::workloads).orElseGet(Workloads::defaults);
         }
         for (var name : names) {
             var _ = workload(name);

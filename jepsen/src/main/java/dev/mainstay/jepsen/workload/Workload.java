@@ -16,6 +16,12 @@ public interface Workload {
     /// Returns one line for `--list` that says what the workload does and checks.
     String about();
 
+    /// Returns whether the workload keeps the nodes so busy that it runs only if `--workload` names
+    /// it.
+    default boolean isHeavy() {
+        return false;
+    }
+
     /// Returns a variant for a shared cluster, which does nothing that other users could notice.
     default Workload harmless() {
         return this;

@@ -30,7 +30,8 @@ public final class Workloads {
                         SqlAppendWorkload::readCommitted,
                         SqlRulesWorkload::new,
                         SqlCounterWorkload::new,
-                        SqlReadsWorkload::new)) {
+                        SqlReadsWorkload::new,
+ SqlLargeWorkload::new)) {
             all.put(maker.get().name(), maker);
         }
         return all;
@@ -38,6 +39,11 @@ public final class Workloads {
 
     public static List<String> names() {
         return List.copyOf(ALL.keySet());
+    }
+
+    /// Returns the workloads of a run that names none.
+    public static List<String> defaults() {
+        return names().stream().filter(name -> !named(name).isHeavy()).toList();
     }
 
     /// Creates a workload for one run. Throws `IllegalArgumentException` for a name that is not in

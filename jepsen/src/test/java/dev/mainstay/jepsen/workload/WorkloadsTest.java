@@ -46,7 +46,8 @@ class WorkloadsTest {
                         "sql-append-committed",
                         "sql-rules",
                         "sql-counter",
-                        "sql-reads");
+                        "sql-reads",
+"sql-large");
         for (var name : Workloads.names()) {
             var workload = Workloads.named(name);
 
@@ -67,9 +68,9 @@ class WorkloadsTest {
     @Test
     void withoutFaults_allVerdictsAreValid_andNearlyAllCallsAreAnswered() throws Exception {
         try (var cluster = MainstayCluster.start(3)) {
-            var history = run(cluster, Workloads.names());
+            var history = run(cluster, Workloads.defaults());
 
-            for (var name : Workloads.names()) {
+            for (var name : Workloads.defaults()) {
                 var ofWorkload = history.of(name);
                 for (var checker : Workloads.named(name).checkers()) {
                     assertThat(checker.check(ofWorkload).anomalies()).as(name).isEmpty();
