@@ -34,12 +34,12 @@ class LargeCommitTest {
     private final Session other =
             sessions.open(new Login("postgres", true, "postgres"), otherClient);
 
-    /// 400 rows of 2 kB take two parts.
+    /// 400 rows of 6 kB take five parts.
     @BeforeEach
     void fill() {
         ask("create table t (id int primary key, v int, pad text); create index on t (v)");
         ask("create table side (id int primary key)");
-        ask("insert into t select i, 0, repeat('x', 1900) from generate_series(1, 400) i");
+        ask("insert into t select i, 0, repeat('x', 6000) from generate_series(1, 400) i");
         replica.fold(Integer.MAX_VALUE);
     }
 

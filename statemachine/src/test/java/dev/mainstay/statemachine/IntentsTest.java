@@ -73,7 +73,8 @@ class IntentsTest {
     private int foldAll() {
         int steps = 0;
         for (; !group.store().intentSets().isEmpty(); steps++) {
-            group.apply(new FoldIntents(group.id(), group.revision(), 1_100));
+            long txn = group.store().intentSets().getLast().txn();
+            group.apply(new FoldIntents(group.id(), group.revision(), txn, 1_100));
         }
         assertThat(group.store().recomputeDigest()).isEqualTo(group.store().digest());
         return steps;

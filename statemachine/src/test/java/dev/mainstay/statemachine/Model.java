@@ -156,7 +156,7 @@ final class Model {
             case NodeStart _ -> new Verdict.Started(++incarnations, revision());
             case StageIntents part -> large.stage(part);
             case CommitIntents commit -> large.commit(commit, term);
-            case FoldIntents fold -> large.fold(fold.keys());
+            case FoldIntents fold -> large.fold(fold.txn(), fold.keys());
             case DiscardIntents discard -> large.discard(discard.txn());
             case Stage _, Unstage _, Purge _ -> done();
         };

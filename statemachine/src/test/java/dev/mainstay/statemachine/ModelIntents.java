@@ -147,13 +147,14 @@ final class ModelIntents {
         return null;
     }
 
-    Verdict fold(int keys) {
-        if (!unfolded.isEmpty()) {
-            var oldest = unfolded.removeFirst();
-            if (oldest.keys > keys) {
-                unfolded.addFirst(new Unfolded(oldest.txn, oldest.revision, oldest.keys - keys));
-            }
-        }
+    List<Long> committed() {
+        return unfolded.stream().map(Unfolded::txn).toList();
+    }
+
+    Verdict fold(long txn, int keys) {
+        unfolded.removeIf(one -> one.txn == txn && one.keys <= keys);
+        unfolded.replaceAll(
+                one -> one.txn == txn ? new Unfolded(txn, one.revision, one.keys - keys) : one);
         return model.done();
     }
 

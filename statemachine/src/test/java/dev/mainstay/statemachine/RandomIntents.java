@@ -49,7 +49,12 @@ final class RandomIntents {
                 long term = choices.upTo(2) * (TestGroup.TERM - choices.upTo(4) / 3);
                 yield new CommitIntents(commit(id, since, term, parts, choices.upTo(2)), txn);
             }
-            case 7, 8 -> new FoldIntents(id, since, choices.upTo(5));
+            case 7, 8 -> {
+                var committed = model.large.committed();
+                int which = choices.upTo(committed.size() + 1);
+                long folded = which < committed.size() ? committed.get(which) : txn;
+                yield new FoldIntents(id, since, folded, choices.upTo(7));
+            }
             default ->
                     choices.upTo(12) == 1
                             ? new DiscardIntents(id, since, txn)

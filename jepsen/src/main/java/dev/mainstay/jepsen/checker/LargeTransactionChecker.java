@@ -62,9 +62,11 @@ public final class LargeTransactionChecker implements Checker {
             possible += write.type() != Event.Type.FAIL && write.begin() < look.end() ? 1 : 0;
         }
         if (seen > possible) {
-            findings.add("phantom", "%d writes show, of at most %d".formatted(seen, possible), look);
+            findings.add(
+                    "phantom", "%d writes show, of at most %d".formatted(seen, possible), look);
         } else if (seen < sure && look.invoke().about().mode().equals("strict")) {
-            findings.add("lost-write", "%d writes show, of at least %d".formatted(seen, sure), look);
+            findings.add(
+                    "lost-write", "%d writes show, of at least %d".formatted(seen, sure), look);
         }
     }
 }

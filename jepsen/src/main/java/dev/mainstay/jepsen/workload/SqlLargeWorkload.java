@@ -39,7 +39,8 @@ final class SqlLargeWorkload implements Workload {
 
     @Override
     public String about() {
-        return "(heavy) updates of a whole table over SQL: every node shows each whole or not at all";
+        return "(heavy) updates of a whole table over SQL: every node shows each whole or not at"
+                + " all";
     }
 
     @Override
@@ -63,9 +64,11 @@ final class SqlLargeWorkload implements Workload {
                 site,
                 table,
                 "drop table if exists " + table,
-                "create table %s (id int primary key, generation int, touches int)".formatted(table),
+                "create table %s (id int primary key, generation int, touches int)"
+                        .formatted(table),
                 "create index on %s (generation)".formatted(table),
-                "insert into %s select i, 0, 0 from generate_series(1, %d) i".formatted(table, ROWS));
+                "insert into %s select i, 0, 0 from generate_series(1, %d) i"
+                        .formatted(table, ROWS));
     }
 
     @Override
@@ -78,14 +81,23 @@ final class SqlLargeWorkload implements Workload {
         for (var who = 0; who < 2; who++) {
             var link = SqlLink.ofWriter(site, who, Connection.TRANSACTION_READ_COMMITTED);
             var client = scope.client();
-            workers.add(new SteppingWorker(REWRITES_PER_SECOND, () -> write(client, link, "rewrite", rewrite), link::close));
+            workers.add(
+                    new SteppingWorker(
+                            REWRITES_PER_SECOND,
+                            () -> write(client, link, "rewrite", rewrite),
+                            link::close));
         }
         var leader = SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED);
         var toucher = scope.client();
         workers.add(
                 new SteppingWorker(
                         TOUCHES_PER_SECOND,
-                        () -> write(toucher, leader, "touch", touch.formatted(1 + random.nextInt(ROWS))),
+                        () ->
+                                write(
+                                        toucher,
+                                        leader,
+                                        "touch",
+                                        touch.formatted(1 + random.nextInt(ROWS))),
                         leader::close));
         for (var node = 0; node < site.nodes(); node++) {
             workers.add(reader(scope, node, node % 2 == 0 ? "strict" : "local"));

@@ -31,7 +31,7 @@ public final class Workloads {
                         SqlRulesWorkload::new,
                         SqlCounterWorkload::new,
                         SqlReadsWorkload::new,
- SqlLargeWorkload::new)) {
+                        SqlLargeWorkload::new)) {
             all.put(maker.get().name(), maker);
         }
         return all;

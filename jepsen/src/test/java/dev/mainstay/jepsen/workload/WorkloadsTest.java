@@ -47,7 +47,7 @@ class WorkloadsTest {
                         "sql-rules",
                         "sql-counter",
                         "sql-reads",
-"sql-large");
+                        "sql-large");
         for (var name : Workloads.names()) {
             var workload = Workloads.named(name);
 

@@ -40,6 +40,10 @@ final class Retention {
     /// keys only moves them to the history. Less than this is not worth freeing.
     private static final long HISTORY_BYTES_ALWAYS = 16 << 20;
 
+    /// How far the history above the recent bound may exceed the size limit. A large transaction
+    /// adds history of any size, and moves the bound only a little.
+    private static final long RECENT_HISTORY_BYTES_MAX = 256 << 20;
+
     private static final long FEW_REVISIONS = 100;
     private static final int IDLE_COMMAND_BYTES = 1 << 20;
     private static final int IDLE_COMMANDS = 4;
@@ -111,6 +115,10 @@ final class Retention {
             // Drop a tenth of the history at a time, until it fits.
             long revisions = view.position().revision() - view.historyFloor();
             floor = Math.max(floor, Math.min(bound, view.historyFloor() + (revisions + 9) / 10));
+            if (view.historyFloor() >= bound
+                    && now.historyBytes() - limits.historyBytes() > RECENT_HISTORY_BYTES_MAX) {
+                advanceRecentBound(view.position().revision());
+            }
         }
         if (isDiskFull.getAsBoolean() && now.historyBytes() > HISTORY_BYTES_ALWAYS) {
             long newest = view.position().revision();

@@ -31,6 +31,10 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     /// new floor. The group is then probably idle.
     private static final long IDLE_NANOS_MAX = 10_000_000;
 
+    /// The same while the disk is full. One large transaction may have left millions of rows to
+    /// delete, and writers are refused until that is done.
+    private static final long DISK_FULL_NANOS_MAX = 200_000_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(GroupStateMachine.class);
 
     private final StoreDirectory directory;
@@ -44,6 +48,9 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
     /// Volatile: replaced by the apply thread, read by all.
     private volatile Store store;
+
+    /// Volatile: written by the thread that watches the disk.
+    private volatile boolean isDiskFull;
 
     /// Opens the store in a directory. The new store takes the change feed over from the previous
     /// one.
@@ -150,6 +157,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
     @Override
     public void setDiskFull(boolean isFull) {
+        isDiskFull = isFull;
         store.setSpaceShort(isFull);
     }
 
@@ -214,8 +222,9 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     /// Collects a bounded amount of garbage; the rest waits for the next entry.
     private void collectGarbage(boolean isIdle) {
         long begin = System.nanoTime();
+        long idleNanos = isDiskFull ? DISK_FULL_NANOS_MAX : IDLE_NANOS_MAX;
         int step = 0;
-        while (step < GARBAGE_STEPS_MAX || (isIdle && System.nanoTime() - begin < IDLE_NANOS_MAX)) {
+        while (step < GARBAGE_STEPS_MAX || (isIdle && System.nanoTime() - begin < idleNanos)) {
             if (!store.collectGarbage()) {
                 return;
             }

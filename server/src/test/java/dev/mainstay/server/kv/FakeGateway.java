@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A group of one, in memory: every command is applied at once by the apply thread, unless the test
 /// said that the next one fares otherwise.
-final class FakeGateway implements Gateway, Leases, AutoCloseable {
+public final class FakeGateway implements Gateway, Leases, AutoCloseable {
 
     static final MemberId SELF = new MemberId("n1", 0x11);
     static final MemberId OTHER = new MemberId("n2", 0x22);

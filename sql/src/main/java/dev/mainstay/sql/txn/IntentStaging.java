@@ -23,6 +23,8 @@ final class IntentStaging {
     /// every member some microseconds in which it applies nothing else.
     private static final int DIRECT_KEYS_MAX = 5_000;
 
+    private static final long DIRECT_BYTES_MAX = 2 << 20;
+
     /// The most bytes of old rows that are replaced without intents, as far as a sample shows.
     private static final long DIRECT_DISPLACED_BYTES_MAX = 8 << 20;
 
@@ -50,8 +52,10 @@ final class IntentStaging {
         txn = store.newId();
     }
 
-    /// Returns whether the effects are too much for one command.
-    static boolean isNeeded(Effects effects, ReplicatedStore store) {
+    /// Returns whether the effects are too much for one log entry to apply.
+    ///
+    /// @param canBeParted whether the effects may travel in `Stage` commands
+    static boolean isNeeded(Effects effects, boolean canBeParted, ReplicatedStore store) {
         var writes = effects.writes();
         if (effects.spilled() != null
                 || Math.max(writes.size(), effects.expects().size()) > DIRECT_KEYS_MAX) {
@@ -71,7 +75,8 @@ final class IntentStaging {
             var old = store.record(writes.get(i).key().bytes());
             displaced += old == null ? 0 : (long) SAMPLE_STRIDE * old.length;
         }
-        return bytes > CommitCommands.PART_BYTES || displaced > DIRECT_DISPLACED_BYTES_MAX;
+        return bytes > (canBeParted ? DIRECT_BYTES_MAX : CommitCommands.PART_BYTES / 2)
+                || displaced > DIRECT_DISPLACED_BYTES_MAX;
     }
 
     /// Stages the effects, and returns the small effects that commit them. Returns null if an

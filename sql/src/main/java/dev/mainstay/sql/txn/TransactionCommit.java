@@ -71,7 +71,7 @@ final class TransactionCommit {
             store.replay().checkIsNewest();
         }
         boolean canStage = store.allows(Feature.LARGE_TRANSACTIONS);
-        if (!canStage || !IntentStaging.isNeeded(effects, store)) {
+        if (!canStage || !IntentStaging.isNeeded(effects, attempt == null, store)) {
             try {
                 proposeInAnyTerm(effects, log);
                 return;

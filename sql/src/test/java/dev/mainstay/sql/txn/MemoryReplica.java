@@ -438,9 +438,11 @@ public final class MemoryReplica implements ReplicatedStore {
     /// Folds so many intents, if any are committed. Otherwise intents are folded only as later
     /// transactions commit, so that tests read them.
     public void fold(int keys) {
-        if (store.intentSets().stream().anyMatch(IntentSet::isCommitted)) {
-            apply(new FoldIntents(new TxnId(0, newId()), revision(), keys));
-        }
+        store.intentSets().stream()
+                .filter(IntentSet::isCommitted)
+                .findFirst()
+                .ifPresent(set ->
+                        apply(new FoldIntents(new TxnId(0, newId()), revision(), set.txn(), keys)));
     }
 
     private long revision() {

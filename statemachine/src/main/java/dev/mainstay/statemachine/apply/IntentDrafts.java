@@ -204,10 +204,10 @@ final class IntentDrafts {
         return true;
     }
 
-    /// Folds the next intents of the oldest committed transaction, and records their changes.
-    void foldNext(int keysMax) {
-        var set = oldestCommitted();
-        if (set == null) {
+    /// Folds the next intents of a transaction if it is committed, and records their changes.
+    void foldNext(long txn, int keysMax) {
+        var set = find(txn);
+        if (set == null || !set.isCommitted()) {
             return;
         }
         readAhead(set, keysMax);

@@ -275,7 +275,7 @@ public final class Transition {
             case StageIntents part -> Commits.stage(part, draft);
             case CommitIntents commit -> commits.commit(commit, term, draft);
             case FoldIntents fold -> {
-                draft.intents().foldNext(fold.keys());
+                draft.intents().foldNext(fold.txn(), fold.keys());
                 yield done(draft);
             }
             case DiscardIntents discard -> {

@@ -113,9 +113,9 @@ public sealed interface Command {
         }
     }
 
-    /// Moves up to `keys` intents of the oldest committed transaction to where all other versions
-    /// are. Nothing changes for readers.
-    record FoldIntents(TxnId id, long since, int keys) implements Command {}
+    /// Moves up to `keys` intents of a committed transaction to where all other versions are.
+    /// Nothing changes for readers.
+    record FoldIntents(TxnId id, long since, long txn, int keys) implements Command {}
 
     /// Deletes the intents of a transaction, unless it is committed.
     record DiscardIntents(TxnId id, long since, long txn) implements Command {}

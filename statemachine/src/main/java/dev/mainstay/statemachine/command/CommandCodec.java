@@ -109,7 +109,7 @@ public final class CommandCodec {
                 encode(large.commit(), sink);
                 sink.varint(large.txn());
             }
-            case FoldIntents fold -> sink.varint(fold.keys());
+            case FoldIntents fold -> sink.varint(fold.txn()).varint(fold.keys());
             case DiscardIntents discard -> sink.varint(discard.txn());
             case Purge purge -> {
                 writes(purge.writes(), sink);
@@ -201,7 +201,7 @@ public final class CommandCodec {
                     new StageIntents(
                             id, since, source.varint(), number(source), IntentCodec.decode(source));
             case COMMIT_INTENTS -> new CommitIntents(commit(id, since, source), source.varint());
-            case FOLD_INTENTS -> new FoldIntents(id, since, number(source));
+            case FOLD_INTENTS -> new FoldIntents(id, since, source.varint(), number(source));
             case DISCARD_INTENTS -> new DiscardIntents(id, since, source.varint());
             case PURGE ->
                     new Purge(id, since, writes(source), expects(source), KvTxnCodec.range(source));

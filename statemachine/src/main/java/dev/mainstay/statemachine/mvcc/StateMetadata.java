@@ -1,6 +1,7 @@
 package dev.mainstay.statemachine.mvcc;
 
 import java.util.Map;
+import java.util.TreeMap;
 
 /// The counters of a state: its position, floors, hash sums and garbage collection progress. They
 /// are one row of `meta`, written with every batch.
@@ -62,17 +63,21 @@ public record StateMetadata(
 
     /// Returns the counters as metrics, by name.
     public Map<String, Long> gauges() {
-        return Map.of(
-                "applied_index", position.index(),
-                "revision", position.revision(),
-                "lsn", position.lsn(),
-                "history_floor", floors.history,
-                "kv_floor", floors.kv,
-                "outcome_floor", floors.outcome,
-                "recent_bound", recentBound,
-                "collected_kv_revision", cursors.kv,
-                "collected_revision", cursors.others,
-                "collected_outcome_revision", cursors.outcomes);
+        long unfolded = large.committed().size();
+        var counters = new TreeMap<String, Long>();
+        counters.put("staging_transactions", large.sets().size() - unfolded);
+        counters.put("unfolded_transactions", unfolded);
+        counters.put("applied_index", position.index());
+        counters.put("revision", position.revision());
+        counters.put("lsn", position.lsn());
+        counters.put("history_floor", floors.history);
+        counters.put("kv_floor", floors.kv);
+        counters.put("outcome_floor", floors.outcome);
+        counters.put("recent_bound", recentBound);
+        counters.put("collected_kv_revision", cursors.kv);
+        counters.put("collected_revision", cursors.others);
+        counters.put("collected_outcome_revision", cursors.outcomes);
+        return counters;
     }
 
     public byte[] encode() {

@@ -128,7 +128,7 @@ class ReadAheadTest {
         ahead.clear();
         var commit = new Command.Commit(id(), 1, 1, 0, 1, List.of(), List.of(), List.of());
         apply(new CommitIntents(commit, 7));
-        apply(new FoldIntents(id(), 1, 2));
+        apply(new FoldIntents(id(), 1, 7, 2));
         assertThat(ahead).containsExactly("ta", "tb");
     }
 

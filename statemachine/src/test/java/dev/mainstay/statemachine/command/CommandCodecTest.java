@@ -345,7 +345,7 @@ class CommandCodecTest {
                 new CommitIntents(
                         new Commit(BY_NODE, 2, 1, 3, 4, List.of(), List.of(), List.of()), 300),
                 "0111" + NODE + "02" + "03010403" + "000000" + "ac02");
-        golden.put(new FoldIntents(BY_NODE, 2, 300), "0112" + NODE + "02ac02");
+        golden.put(new FoldIntents(BY_NODE, 2, 300, 5), "0112" + NODE + "02ac0205");
         golden.put(new DiscardIntents(BY_NODE, 2, 300), "0113" + NODE + "02ac02");
     }
 }

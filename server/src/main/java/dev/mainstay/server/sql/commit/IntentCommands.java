@@ -11,6 +11,7 @@ import dev.mainstay.statemachine.command.Command.Intent;
 import dev.mainstay.statemachine.command.Command.StageIntents;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.IntentSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,8 +68,9 @@ final class IntentCommands {
 
     /// See `ReplicatedStore.stageIntents`.
     Verdict stage(long txn, int part, List<Intent> intents, long bytes) {
-        while (part == 0 && unfolded() >= UNFOLDED_MAX) {
-            foldNext();
+        while (part == 0 && unfolded().size() >= UNFOLDED_MAX) {
+            // The oldest transaction might take minutes.
+            foldNext(Comparator.comparingInt(IntentSet::parts));
         }
         return propose(
                 () -> new StageIntents(gateway.newId(), gateway.since(), txn, part, intents),
@@ -110,7 +112,7 @@ final class IntentCommands {
     private void foldAll() {
         try {
             while (isFoldDue()) {
-                foldNext();
+                foldNext(Comparator.comparingLong(IntentSet::revision));
             }
         } catch (SqlException | IllegalStateException e) {
             // No majority answers, the disk is full, or the node has closed its store.
@@ -121,18 +123,23 @@ final class IntentCommands {
     }
 
     private boolean isFoldDue() {
-        return unfolded() > 0 && gateway.leadingTerm() != 0;
+        return !unfolded().isEmpty() && gateway.leadingTerm() != 0;
     }
 
-    private long unfolded() {
-        return gateway.store().intentSets().stream().filter(IntentSet::isCommitted).count();
+    private List<IntentSet> unfolded() {
+        return gateway.store().intentSets().stream().filter(IntentSet::isCommitted).toList();
     }
 
-    private void foldNext() {
-        var _ =
-                propose(
-                        () -> new FoldIntents(gateway.newId(), gateway.since(), FOLD_KEYS),
-                        FOLD_BYTES);
+    /// Folds some intents of the transaction that is first in `order`.
+    private void foldNext(Comparator<IntentSet> order) {
+        var first = unfolded().stream().min(order);
+        if (first.isPresent()) {
+            long txn = first.get().txn();
+            var _ =
+                    propose(
+                            () -> new FoldIntents(gateway.newId(), gateway.since(), txn, FOLD_KEYS),
+                            FOLD_BYTES);
+        }
     }
 
     private Verdict propose(Supplier<Command> command, long bytes) {

@@ -1,0 +1,73 @@
+package dev.mainstay.server.sql.commit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.server.cli.Await;
+import dev.mainstay.server.kv.FakeGateway;
+import dev.mainstay.statemachine.command.Command.Commit;
+import dev.mainstay.statemachine.command.Command.CommitIntents;
+import dev.mainstay.statemachine.command.Command.Intent;
+import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.statemachine.mvcc.IntentSet;
+import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.Keyspace;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class IntentCommandsTest {
+    private static final long TIMEOUT = TimeUnit.DAYS.toNanos(1);
+
+    private final FakeGateway gateway = new FakeGateway();
+    private final IntentCommands intents = new IntentCommands(gateway, _ -> {}, TIMEOUT);
+
+    @AfterEach
+    void close() {
+        gateway.close();
+    }
+
+    private void stage(long txn, int part) {
+        var key = Key.copyOf(Keyspace.TABLE, (byte) txn, (byte) part);
+        var intent = new Intent(key, new Write.Put(key, new byte[1]), null);
+        assertThat(intents.stage(txn, part, List.of(intent), 1)).isInstanceOf(Verdict.Done.class);
+    }
+
+    private void commit(long txn, int parts) {
+        for (int part = 0; part < parts; part++) {
+            stage(txn, part);
+        }
+        var commit = new Commit(gateway.newId(), 1, 1, 0, parts, List.of(), List.of(), List.of());
+        var _ = new RetriedCommand(gateway, new CommitIntents(commit, txn), TIMEOUT).await();
+    }
+
+    private List<Long> transactions() {
+        return gateway.store().intentSets().stream().map(IntentSet::txn).toList();
+    }
+
+    @Test
+    void theLeader_foldsWhatIsCommitted_andDiscardsOnlyWhatHasStoppedGrowing() throws Exception {
+        commit(1, 2);
+        stage(2, 0);
+        stage(3, 0);
+
+        intents.runUpkeep(0);
+        stage(3, 1);
+        intents.runUpkeep(TimeUnit.MINUTES.toNanos(3));
+
+        Await.until(() -> transactions().equals(List.of(3L)));
+    }
+
+    @Test
+    void aSession_foldsTheSmallestTransaction_whenTooManyAreUnfolded() {
+        commit(1, 3);
+        commit(2, 2);
+        commit(3, 1);
+        commit(4, 2);
+
+        stage(5, 0);
+
+        assertThat(transactions()).containsExactly(1L, 2L, 4L, 5L);
+    }
+}
