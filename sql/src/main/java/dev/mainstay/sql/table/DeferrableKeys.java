@@ -9,7 +9,6 @@ import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
-import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,17 +84,6 @@ final class DeferrableKeys {
             }
         }
         return found;
-    }
-
-    /// Returns whether a row already has the key. Used while an index is built.
-    static boolean isTaken(Transaction transaction, IndexKeys keys, @Nullable Object[] values) {
-        if (!keys.isConstrained(values)) {
-            return false;
-        }
-        var from = keys.prefix(new KeyBuilder(), values, values.length).toByteArray();
-        try (var entries = transaction.scanNewest(from, IndexKeys.endOfPrefix(from))) {
-            return entries.next();
-        }
     }
 
     /// Returns the error for a deferrable constraint that ON CONFLICT would use as an arbiter.

@@ -6,6 +6,7 @@ import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.KeyEncoder;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -130,13 +131,16 @@ public class IndexKeys {
         if (value[offset] == IN_VALUE) {
             sink.raw(value, offset + 1, value.length - offset - 1);
         } else {
-            int length = 0;
-            for (int i = 1; i <= 4; i++) {
-                length = (length << 8) | (value[offset + i] & 0xFF);
-            }
+            int length = rowKeyLength(value, offset);
             sink.raw(key, key.length - length, length);
         }
         return sink.toByteArray();
+    }
+
+    /// Returns how many bytes at the end of an entry's key are the row's key. The entry must not be
+    /// unique.
+    static int rowKeyLength(byte[] value, int offset) {
+        return ByteBuffer.wrap(value).getInt(offset + 1);
     }
 
     /// Returns the exclusive end of all keys that begin with `prefix`.

@@ -1,9 +1,10 @@
 package dev.mainstay.sql.table;
 
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Inserts rows that DDL produces, with the constraint checks of an INSERT. Belongs to one
-/// statement's thread.
+/// Inserts rows that DDL produces, with the constraint checks of an INSERT. The caller builds the
+/// secondary indexes afterwards. Belongs to one statement's thread.
 final class RowLoader {
 
     private final TableWriter writer;
@@ -11,6 +12,7 @@ final class RowLoader {
 
     RowLoader(TableWriter writer, ForeignKeyChecks foreignKeys) {
         this.writer = writer;
+        writer.skipIndexes();
         this.foreignKeys = foreignKeys;
     }
 
@@ -20,10 +22,11 @@ final class RowLoader {
         writer.insert(row);
     }
 
-    /// Inserts an existing row during a table rewrite, without checking its foreign keys again.
-    void addRewritten(@Nullable Object[] row) {
+    /// Encodes an existing row during a table rewrite, without checking its keys, and passes its
+    /// key and value to `store`.
+    void addRewritten(@Nullable Object[] row, BiConsumer<byte[], byte[]> store) {
         writer.completeRewritten(row);
-        writer.insertRewritten(row);
+        writer.encodeRewritten(row, store);
     }
 
     /// Runs the checks that are due after the last row.

@@ -5,12 +5,16 @@ import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import java.util.function.LongSupplier;
 
 /// Allocates ascending, unique numbers that serve as keys in tables without a primary key. Also
 /// carries the tables' activity counters. Thread-safe.
 public final class RowNumbers {
 
     private static final byte ROWS = CatalogPrefix.ROW_NUMBER_COUNTER;
+
+    private static final long FEW = 1_024;
+    private static final long BLOCK_MAX = 1 << 20;
 
     private final Database database;
     private final TableCounts counts = new TableCounts();
@@ -23,18 +27,35 @@ public final class RowNumbers {
         return counts;
     }
 
-    long next(Relation table) {
-        return next(table.storage());
+    /// Returns the numbers for the rows that one statement inserts. A statement that has inserted
+    /// many rows reserves ever larger blocks, so that a load seldom waits for the log.
+    LongSupplier forStatement(Relation table) {
+        return new LongSupplier() {
+            private long used;
+            private long next;
+            private long end;
+
+            @Override
+            public long getAsLong() {
+                if (next == end) {
+                    long count = used < FEW ? 1 : Math.min(4 * used, BLOCK_MAX);
+                    next = allocate(table.storage(), count);
+                    end = next + count;
+                }
+                used++;
+                return next++;
+            }
+        };
     }
 
     /// Returns an id for a large value. All tables share one counter.
     long nextLargeValue() {
-        return next(0);
+        return allocate(0, 1);
     }
 
-    private long next(int storage) {
+    private long allocate(int storage, long count) {
         var counter =
                 new KeyBuilder().int1(Keyspace.CATALOG).int1(ROWS).int4(storage).toByteArray();
-        return database.allocate(counter, 1);
+        return database.allocate(counter, count);
     }
 }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Scans and rewrites stored rows for DDL. The statement holds the tables' locks, so nobody else
@@ -141,34 +142,36 @@ public final class StoredRewrite implements TableRewrite {
         try (var execution = execution(context)) {
             var layout = tables.layout(table, execution);
             var rules = context.env().engine().tableRules().of(table);
-            var entries =
-                    new IndexEntryBuilder(
-                            new IndexKeys(index, index.storage(), execution::type),
-                            rules,
-                            execution);
-            var violations = new ConstraintViolations(layout, execution);
+            var keys = new IndexKeys(index, index.storage(), execution::type);
             var transaction = context.transaction();
-            forEach(
-                    table,
-                    !index.isValid(),
-                    execution,
-                    (key, row) -> {
-                        if (!entries.covers(row)) {
-                            return;
-                        }
-                        @Nullable Object[] values = entries.values(row);
-                        var entry = entries.keys().entry(values, key);
-                        boolean isTaken =
-                                entry.isUnique()
-                                        ? transaction.getNewest(entry.key()) != null
-                                        : index.isDeferrable()
-                                                && DeferrableKeys.isTaken(
-                                                        transaction, entries.keys(), values);
-                        if (isTaken) {
-                            throw violations.duplicateInBuild(index, values);
-                        }
-                        transaction.put(entry.key(), entry.value());
-                    });
+            boolean isOfSnapshot = !index.isValid();
+            try (var build =
+                    new IndexBuild(
+                            layout, new IndexEntryBuilder(keys, rules, execution), execution)) {
+                forEach(table, isOfSnapshot, execution, build::addEntry);
+                build.finish((key, value) -> {
+                    var rowKey = IndexKeys.rowKey(table.storage(), key, value, 0);
+                    var row =
+                            Objects.requireNonNull(
+                                    isOfSnapshot
+                                            ? transaction.get(rowKey)
+                                            : transaction.getNewest(rowKey));
+                    return layout.decode(rowKey, row.value(), row.offset(), transaction);
+                });
+            }
+        }
+    }
+
+    /// Builds the secondary indexes of a table whose rows were just written.
+    private void buildIndexes(Context context, Relation table) {
+        for (var index : table.indexes()) {
+            if (!index.holdsRows() && index.isReady()) {
+                if (!index.isValid()) {
+                    // Its build reads the snapshot, which must include the new rows.
+                    context.transaction().nextCommand();
+                }
+                fill(context, table, index);
+            }
         }
     }
 
@@ -282,32 +285,65 @@ public final class StoredRewrite implements TableRewrite {
     public void rewrite(
             Context context, Relation before, Relation after, Map<Integer, Expr> values) {
         try (var execution = execution(context)) {
+            var layout = tables.layout(after, execution);
             var rules = context.env().engine().tableRules().of(after);
             var loader = tables.loader(after, rules, execution);
-            var changed = new TreeMap<Integer, Evaluator>();
-            values.forEach((column, value) ->
-                    changed.put(
-                            column,
-                            LargeValues.compile(RowRuleReader.row(before, value), execution)));
-            int kept = Math.min(before.columns().size(), after.columns().size());
-            forEach(
-                    before,
-                    execution,
-                    (_, old) -> {
-                        @Nullable Object[] row = new @Nullable Object[after.columns().size()];
-                        System.arraycopy(old, 0, row, 0, kept);
-                        for (var change : changed.entrySet()) {
-                            row[change.getKey() - 1] =
-                                    change.getValue().value(old, Evaluator.NO_ROW);
-                        }
-                        for (var column : after.columns()) {
-                            if (column.isDropped()) {
-                                row[column.number() - 1] = null;
-                            }
-                        }
-                        loader.addRewritten(row);
-                    });
+            var primary = layout.primary();
+            if (primary == null) {
+                convert(
+                        before,
+                        after,
+                        values,
+                        execution,
+                        row -> loader.addRewritten(row, context.transaction()::put));
+            } else {
+                try (var build =
+                        new IndexBuild(
+                                layout,
+                                new IndexEntryBuilder(primary, rules, execution),
+                                execution)) {
+                    convert(
+                            before,
+                            after,
+                            values,
+                            execution,
+                            row -> loader.addRewritten(row, build::addRow));
+                    build.finish(
+                            (key, value) -> layout.decode(key, value, 0, context.transaction()));
+                }
+            }
         }
+        buildIndexes(context, after);
+    }
+
+    /// Passes each row of `before` to the consumer, converted to the columns of `after`.
+    private void convert(
+            Relation before,
+            Relation after,
+            Map<Integer, Expr> values,
+            Execution execution,
+            Consumer<@Nullable Object[]> consumer) {
+        var changed = new TreeMap<Integer, Evaluator>();
+        values.forEach((column, value) ->
+                changed.put(
+                        column, LargeValues.compile(RowRuleReader.row(before, value), execution)));
+        int kept = Math.min(before.columns().size(), after.columns().size());
+        forEach(
+                before,
+                execution,
+                (_, old) -> {
+                    @Nullable Object[] row = new @Nullable Object[after.columns().size()];
+                    System.arraycopy(old, 0, row, 0, kept);
+                    for (var change : changed.entrySet()) {
+                        row[change.getKey() - 1] = change.getValue().value(old, Evaluator.NO_ROW);
+                    }
+                    for (var column : after.columns()) {
+                        if (column.isDropped()) {
+                            row[column.number() - 1] = null;
+                        }
+                    }
+                    consumer.accept(row);
+                });
     }
 
     @Override
@@ -325,6 +361,7 @@ public final class StoredRewrite implements TableRewrite {
                 }
             }
             loader.finish();
+            buildIndexes(context, table);
             return count;
         }
     }

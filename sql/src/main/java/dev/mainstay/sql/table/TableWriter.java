@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Writes rows of one table with their index entries. It enforces NOT NULL, CHECK and unique
@@ -28,7 +30,7 @@ final class TableWriter {
     private final TableLayout layout;
     private final Transaction transaction;
     private final ConstraintViolations violations;
-    private final RowNumbers numbers;
+    private final LongSupplier rowNumbers;
     private final ForeignKeyChecks foreignKeys;
     private final DeferrableKeys deferrable;
     private final LargeValueWriter largeValues;
@@ -45,7 +47,6 @@ final class TableWriter {
     private final KeyBuilder sink = new KeyBuilder();
 
     private final TableCounts.Counts counts;
-    private boolean isRebuilding;
 
     private final List<ViewCheck> viewChecks = new ArrayList<>();
 
@@ -60,7 +61,7 @@ final class TableWriter {
             RowNumbers numbers,
             ForeignKeyChecks foreignKeys) {
         this.layout = layout;
-        this.numbers = numbers;
+        rowNumbers = numbers.forStatement(layout.table());
         this.counts = numbers.counts().of(layout.table().oid());
         this.foreignKeys = foreignKeys;
         transaction = execution.transaction();
@@ -214,18 +215,29 @@ final class TableWriter {
         }
     }
 
-    /// Inserts a row of a table rewrite. Foreign keys and triggers are skipped, and a duplicate key
-    /// is reported as a failed index build.
-    void insertRewritten(@Nullable Object[] row) {
-        isRebuilding = true;
-        storeNewRow(row);
+    /// Passes the key and the value of a row of a table rewrite to `store`. Indexes, foreign keys
+    /// and triggers are skipped.
+    void encodeRewritten(@Nullable Object[] row, BiConsumer<byte[], byte[]> store) {
+        var key =
+                primary == null ? nextNumberedKey() : primary.uniqueKey(sink, primary.values(row));
+        store.accept(key, largeValues.encodeNew(row));
+    }
+
+    /// Makes [#insert] skip the secondary indexes, which the caller builds afterwards.
+    void skipIndexes() {
+        entries.clear();
+        invalid.clear();
+    }
+
+    private byte[] nextNumberedKey() {
+        return TableLayout.numbered(layout.table().storage(), rowNumbers.getAsLong());
     }
 
     /// Stores a new row and its index entries, and returns the row's key.
     private byte[] storeNewRow(@Nullable Object[] row) {
         byte[] key;
         if (primary == null) {
-            key = TableLayout.numbered(layout.table().storage(), numbers.next(layout.table()));
+            key = nextNumberedKey();
         } else {
             @Nullable Object[] values = primary.values(row);
             key = primary.uniqueKey(sink, values);
@@ -252,11 +264,7 @@ final class TableWriter {
         if (entry.isUnique()) {
             lockUniqueKey(keys, values, entry.key());
         } else if (keys.index().isDeferrable()) {
-            if (!isRebuilding) {
-                deferrable.queueCheck(keys, values);
-            } else if (DeferrableKeys.isTaken(transaction, keys, values)) {
-                throw violations.duplicateInBuild(keys.index(), values);
-            }
+            deferrable.queueCheck(keys, values);
         }
     }
 
@@ -271,9 +279,7 @@ final class TableWriter {
     }
 
     private SqlException duplicateKey(IndexKeys keys, @Nullable Object[] values) {
-        return isRebuilding
-                ? violations.duplicateInBuild(keys.index(), values)
-                : violations.duplicate(keys.index(), values);
+        return violations.duplicate(keys.index(), values);
     }
 
     /// Requests the lock of a free key without waiting for the reply. Returns false if the key is
@@ -303,9 +309,7 @@ final class TableWriter {
                 }
                 continue;
             }
-            if (isRebuilding) {
-                return owner;
-            }
+
             // With a fixed snapshot the lock fails for a changed row, which may have left the key.
             if (lock == null || transaction.isolation() != Isolation.READ_COMMITTED) {
                 transaction.writerLocks().awaitOwnerOfKey(owner, RowLockMode.EXISTENCE);

@@ -13,7 +13,7 @@
 /// - Constraints: [ForeignKeyChecks], [ParentCheck], [ReferentialActions], [KeyConversion],
 ///   [DeferrableKeys], [ConstraintViolations], [CurrentTables].
 /// - Triggers: [TableTriggers], [TransitionRows], [TriggerColumns].
-/// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader].
+/// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader], [IndexBuild], [KeySorter].
 /// - For concurrent index builds: [InvalidIndex], [IndexValidation].
 /// - For monitoring: [TableCounts], [StoredSizes], [RowChangeTexts].
 @NullMarked

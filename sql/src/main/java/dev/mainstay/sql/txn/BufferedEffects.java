@@ -2,6 +2,8 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.command.TxnId;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
@@ -54,5 +56,27 @@ record BufferedEffects(WriteBuffer buffer, ReadSet readSet) implements SpilledEf
             expect = next.expect() == null ? expect : null;
             return next;
         }
+    }
+
+    /// Returns the effects of the transaction with this id.
+    ///
+    /// @param isLarge whether the writes and expectations stay here instead of being copied
+    ReplicatedStore.Effects toEffects(long id, boolean isLarge, PrivateRanges privateRanges) {
+        var writes = isLarge ? new ArrayList<Write>() : buffer.allWrites();
+        var relied = new ArrayList<Expect>();
+        if (!isLarge) {
+            readSet.keys().forEachRemaining(relied::add);
+        }
+        privateRanges.finish(writes, relied, readSet.ranges());
+        return new ReplicatedStore.Effects(
+                new TxnId(0, id),
+                readSet.rangesAt(),
+                0,
+                writes,
+                relied,
+                readSet.ranges(),
+                null,
+                0,
+                isLarge ? this : null);
     }
 }

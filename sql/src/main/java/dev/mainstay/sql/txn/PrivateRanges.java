@@ -1,40 +1,50 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
-import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Key ranges that only one transaction can see until it commits, such as a table that it has
-/// created. When the write buffer grows, rows in these ranges are *sent ahead*: stored by commands
-/// of their own before the commit, so that a load of any size needs little memory. Not thread-safe.
+/// created. Rows of a large load into these ranges are *sent ahead*: stored by commands of their
+/// own before the commit, so that a load of any size needs little memory. Not thread-safe.
 ///
 /// A marker in the store says that a range is being loaded (see [DeadRanges]). The commit deletes
 /// the marker, and fails if it is already gone: the leader deletes the markers and rows of
 /// transactions that it does not know.
 final class PrivateRanges {
 
-    /// A command number that stands for all commands.
-    static final int ALL = -1;
-
-    /// The size of one log command, well below the limit of an entry.
-    private static final long PIECE_BYTES = 700 << 10;
+    /// Larger runs make fewer files, but short transactions wait longer behind them in the log.
+    private static final int RUN_BYTES_MAX = 4 << 20;
 
     private final ReplicatedStore store;
     private final WriteBuffer buffer;
-    private final Runnable announcement;
-    private final List<Range> ranges = new ArrayList<>();
+    private final PrivateRange.Host host;
+
+    /// In the order in which they were added.
+    private final List<PrivateRange> ranges = new ArrayList<>();
+
+    private final NavigableMap<byte[], PrivateRange> byStart =
+            new TreeMap<>(Arrays::compareUnsigned);
+
+    /// The ranges that were written since the last [#settle].
+    private final Set<PrivateRange> unsettled = new LinkedHashSet<>();
+
+    /// The last results of [#find] and of adding to `unsettled`, which a load repeats for each row.
+    private @Nullable PrivateRange lastFound;
+
+    private @Nullable PrivateRange lastWritten;
 
     /// Views that include the rows sent ahead, by the first command that may read them.
     private final NavigableMap<Integer, ReadView> views = new TreeMap<>();
@@ -45,31 +55,65 @@ final class PrivateRanges {
     /// because a rollback could not take back rows that were sent ahead.
     private int kept;
 
-    private static final class Range {
-
-        private final byte[] from;
-        private final byte[] to;
-        private boolean isNoted;
-
-        private Range(byte[] from, byte[] to) {
-            this.from = from;
-            this.to = to;
-        }
-
-        private boolean contains(byte[] key) {
-            return Arrays.compareUnsigned(from, key) <= 0 && Arrays.compareUnsigned(key, to) < 0;
-        }
-    }
-
-    /// @param announcement tells the leader that the transaction is open
-    PrivateRanges(ReplicatedStore store, WriteBuffer buffer, Runnable announcement) {
+    /// @param runBytes the size of the commands that carry sorted rows
+    /// @param announcement tells the leader that the transaction is open, and returns its id
+    PrivateRanges(
+            ReplicatedStore store, WriteBuffer buffer, long runBytes, LongSupplier announcement) {
         this.store = store;
         this.buffer = buffer;
-        this.announcement = announcement;
+        int limited = (int) Math.min(runBytes, RUN_BYTES_MAX);
+        host = new PrivateRange.Host(store, buffer, limited, announcement, () -> isStale = true);
     }
 
+    /// Adds a range, which must be empty in the store and overlap no other.
     void add(byte[] from, byte[] to) {
-        ranges.add(new Range(from, to));
+        var range = new PrivateRange(from, to, ranges.size(), host);
+        ranges.add(range);
+        byStart.put(from, range);
+    }
+
+    /// Takes a write that can bypass the buffer, or returns false; see [PrivateRange].
+    boolean append(byte[] key, byte @Nullable [] value, int command, int depth) {
+        var range = find(key);
+        if (range == null) {
+            return false;
+        }
+        if (!range.equals(lastWritten)) {
+            unsettled.add(range);
+            lastWritten = range;
+        }
+        return range.append(key, value, command, depth, range.number >= kept);
+    }
+
+    /// Prepares a read of a key's newest version. Returns false if the key was never written and
+    /// cannot exist; otherwise the buffer or the store has that version afterwards.
+    boolean prepareRead(byte[] key) {
+        var range = find(key);
+        if (range == null) {
+            return true;
+        }
+        if (range.isAboveAll(key)) {
+            return false;
+        }
+        range.settle();
+        return true;
+    }
+
+    /// Like [#settle()], for the range that contains this key, if any.
+    void settle(byte[] key) {
+        var range = find(key);
+        if (range != null) {
+            range.settle();
+        }
+    }
+
+    /// Waits until every written row is in the buffer or in this node's store.
+    void settle() {
+        if (!unsettled.isEmpty()) {
+            unsettled.forEach(PrivateRange::settle);
+            unsettled.clear();
+            lastWritten = null;
+        }
     }
 
     /// Sets a savepoint, and returns the argument for [#rollbackTo] and [#keepBelow].
@@ -86,27 +130,35 @@ final class PrivateRanges {
     /// Forgets the ranges that were added since a savepoint. Their markers stay, so the leader
     /// deletes their rows after the transaction has ended.
     void rollbackTo(int mark) {
-        ranges.subList(mark, ranges.size()).clear();
+        while (ranges.size() > mark) {
+            var range = ranges.removeLast();
+            byStart.remove(range.from);
+            unsettled.remove(range);
+        }
+        lastFound = null;
     }
 
     boolean contains(byte[] key) {
         return find(key) != null;
     }
 
-    private @Nullable Range find(byte[] key) {
-        for (int i = ranges.size() - 1; i >= 0; i--) {
-            if (ranges.get(i).contains(key)) {
-                return ranges.get(i);
-            }
+    private @Nullable PrivateRange find(byte[] key) {
+        if (lastFound != null && lastFound.contains(key)) {
+            return lastFound;
         }
-        return null;
+        var below = ranges.isEmpty() ? null : byStart.floorEntry(key);
+        if (below == null || !below.getValue().contains(key)) {
+            return null;
+        }
+        lastFound = below.getValue();
+        return lastFound;
     }
 
     /// Returns the view with the rows that were sent ahead in this key's range before `command`, or
     /// null if there are none.
     @Nullable ReadView view(byte[] key, int command) {
-        var range = ranges.isEmpty() ? null : find(key);
-        var known = range == null || !range.isNoted ? null : views.floorEntry(command);
+        var range = find(key);
+        var known = range == null || !range.isMarked() ? null : views.floorEntry(command);
         return known == null ? null : known.getValue();
     }
 
@@ -124,6 +176,7 @@ final class PrivateRanges {
     ///
     /// @param areOthersOpen whether earlier commands may still continue, and so need their views
     void beginCommand(int command, boolean areOthersOpen) {
+        settle();
         if (isStale) {
             if (!areOthersOpen) {
                 close();
@@ -133,76 +186,47 @@ final class PrivateRanges {
         }
     }
 
-    /// Stores buffered rows of these ranges. Rows that commands before `command` wrote stay in the
-    /// buffer, where the current command reads them.
-    void sendAhead(int command, long id) {
-        var sendable = ranges.subList(command == ALL ? 0 : kept, ranges.size());
-        if (command == ALL) {
-            for (var range : sendable) {
-                send(range, buffer.writes(range.from, range.to), id);
-                buffer.remove(range.from, range.to);
-            }
-        } else if (!sendable.isEmpty()) {
-            var byRange = new LinkedHashMap<Range, List<Write>>();
+    /// Makes room in a full buffer: sends rows of the running command ahead, and spills if that is
+    /// not enough. Rows of earlier commands stay in the buffer, where the running command reads
+    /// them.
+    void shrinkBuffer(int command) {
+        long before = buffer.heapBytes();
+        if (ranges.size() > kept) {
+            var byRange = new LinkedHashMap<PrivateRange, List<Write>>();
             for (var write : buffer.firstWritesOnHeap(command)) {
                 var range = find(write.key().bytes());
-                if (range != null) {
+                if (range != null && range.number >= kept) {
                     byRange.computeIfAbsent(range, _ -> new ArrayList<>()).add(write);
                 }
             }
-            byRange.keySet().retainAll(sendable);
-            byRange.forEach((range, writes) -> send(range, writes.iterator(), id));
+            unsettled.addAll(byRange.keySet());
+            byRange.forEach((range, writes) -> range.sendAll(writes.iterator()));
             buffer.removeFromHeap(byRange.values().stream().flatMap(List::stream).toList());
         }
-    }
-
-    private void send(Range range, Iterator<Write> writes, long id) {
-        var piece = new ArrayList<Write>();
-        long bytes = 0;
-        while (writes.hasNext()) {
-            var write = writes.next();
-            piece.add(write);
-            bytes +=
-                    write.key().length()
-                            + (write instanceof Write.Put put ? put.value().length : 0);
-            if (bytes > PIECE_BYTES || !writes.hasNext()) {
-                note(range, id);
-                isStale = true;
-                commit(piece);
-                piece.clear();
-                bytes = 0;
-            }
+        if (buffer.heapBytes() > before / 2) {
+            buffer.spill();
         }
     }
 
-    private void note(Range range, long id) {
-        if (!range.isNoted) {
-            announcement.run();
-            commit(List.of(new Write.Put(Key.wrap(note(range)), DeadRanges.filling(range.to, id))));
-            range.isNoted = true;
-        }
-    }
-
-    private static byte[] note(Range range) {
-        return DeadRanges.key(DeadRanges.LOADING, range.from);
-    }
-
-    /// Commits a batch. Fails if the leader has deleted a marker, because rows stored after that
-    /// would never be cleaned up.
-    private void commit(List<Write> writes) {
-        var notes = new ArrayList<Expect>();
+    /// Stores the buffered rows of the ranges that have many, before the commit.
+    ///
+    /// @param isUnlimited whether the commit can take the rows of any number of small ranges
+    void sendAll(boolean isUnlimited) {
         for (var range : ranges) {
-            if (range.isNoted) {
-                notes.add(new Expect.Present(Key.wrap(note(range))));
+            if (!isUnlimited || hasMuch(buffer.writes(range.from, range.to))) {
+                range.sendAll(buffer.writes(range.from, range.to));
+                range.settle();
+                buffer.remove(range.from, range.to);
             }
         }
-        var effects = new ReplicatedStore.Effects(store.newId(), List.copyOf(writes), notes);
-        if (store.commit(effects) != ReplicatedStore.CommitResult.COMMITTED) {
-            throw new SqlException(
-                            SqlState.T_R_SERIALIZATION_FAILURE,
-                            "could not serialize access because the transaction was given up")
-                    .withDetail("Its node had lost touch with the leader.");
+    }
+
+    private boolean hasMuch(Iterator<Write> writes) {
+        long bytes = 0;
+        while (writes.hasNext() && bytes <= host.runBytes() / 64) {
+            bytes += PrivateRange.size(writes.next());
         }
+        return bytes > host.runBytes() / 64;
     }
 
     /// Makes the commit delete the markers, and expect that they still exist. Also drops these
@@ -210,8 +234,8 @@ final class PrivateRanges {
     void finish(List<Write> writes, List<Expect> expects, List<KeyRange> unchanged) {
         unchanged.removeIf(range -> contains(range.from().bytes()));
         for (var range : ranges) {
-            if (range.isNoted) {
-                var key = Key.wrap(note(range));
+            if (range.isMarked()) {
+                var key = range.marker();
                 writes.add(new Write.Delete(key));
                 expects.add(new Expect.Present(key));
             }
@@ -223,7 +247,7 @@ final class PrivateRanges {
     }
 
     boolean hasSent() {
-        return ranges.stream().anyMatch(range -> range.isNoted);
+        return ranges.stream().anyMatch(PrivateRange::isMarked);
     }
 
     void close() {

@@ -138,6 +138,24 @@ public interface ReplicatedStore {
         return InternalCommits.run(() -> commitForClient(effects));
     }
 
+    /// Opens a pipeline for the commands of a load.
+    Pipeline openPipeline();
+
+    /// Proposes large commands at the pace that the members can take, and again if they are slow or
+    /// the leader changes. The commands in flight may be applied in any order. Belongs to one
+    /// thread.
+    interface Pipeline {
+        /// Proposes a command as soon as there is room for it. Throws 57P03 if an earlier command
+        /// found no leader.
+        ///
+        /// @param bytes roughly the command's size
+        /// @param check gets the verdict, possibly during a later call, and may throw
+        void send(Command command, long bytes, Consumer<Verdict> check);
+
+        /// Waits until this node has applied all commands.
+        void finish();
+    }
+
     /// Commits asynchronously effects that only a change of leader can reject. Returns null if this
     /// node, leading in their `lockTerm`, appended them to its log before they were decided. In
     /// that case `onOutcome` is called once, on any thread, and must not block. Otherwise behaves

@@ -42,6 +42,7 @@ final class Savepoints {
     }
 
     int mark() {
+        privateRanges.settle();
         marks.add(
                 new Mark(
                         buffer.mark(),

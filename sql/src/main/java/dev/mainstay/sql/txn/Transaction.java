@@ -6,14 +6,10 @@ import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-import dev.mainstay.statemachine.command.Command.Expect;
-import dev.mainstay.statemachine.command.Command.Write;
-import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
-import java.util.ArrayList;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +80,7 @@ public final class Transaction {
 
         this.isolation = isolation;
         this.isReadOnly = isReadOnly;
-        privateRanges = new PrivateRanges(store, buffer, () -> locks.announce(number.publish()));
+        privateRanges = new PrivateRanges(store, buffer, heapLimit / 2, this::announce);
         readSet = new ReadSet(store, buffer, privateRanges, heapLimit / 2);
         tables = new TablesInUse(this, store, readSet);
         pendingLocks = new PendingLocks(store, locks);
@@ -184,6 +180,9 @@ public final class Transaction {
     /// regardless of the snapshot. For unique and foreign key checks, and for a row whose lock was
     /// waited for. The caller must hold the key's lock.
     public @Nullable StoredRow getNewest(byte[] key) {
+        if (!privateRanges.prepareRead(key)) {
+            return null;
+        }
         var own = buffer.newest(key);
         if (own != null) {
             return own.value() == null ? null : new StoredRow(own.value(), 0, 0);
@@ -207,6 +206,7 @@ public final class Transaction {
 
     /// Like [#scan], but over the newest committed state and all own writes.
     public KeyCursor scanNewest(byte[] from, byte @Nullable [] to) {
+        privateRanges.settle(from);
         try (var view = store.open()) {
             var cursor = merged(view, Integer.MAX_VALUE, from, to, false);
             return privateRanges.contains(from)
@@ -238,6 +238,9 @@ public final class Transaction {
             throw new SqlException(
                     SqlState.READ_ONLY_SQL_TRANSACTION, "cannot write in a read-only transaction");
         }
+        if (privateRanges.append(key, value, command, snapshots.depth())) {
+            return;
+        }
         buffer.write(key, value, command, snapshots.depth());
         if (!isUnlimited()
                 && !privateRanges.contains(key)
@@ -245,7 +248,7 @@ public final class Transaction {
             throw WriteBuffer.tooLarge();
         }
         if (buffer.isFull()) {
-            shrink();
+            privateRanges.shrinkBuffer(command);
         }
     }
 
@@ -254,12 +257,9 @@ public final class Transaction {
         return isUnlimited;
     }
 
-    private void shrink() {
-        long before = buffer.heapBytes();
-        privateRanges.sendAhead(command, number.get());
-        if (buffer.heapBytes() > before / 2) {
-            buffer.spill();
-        }
+    private long announce() {
+        locks.announce(number.publish());
+        return number.get();
     }
 
     /// Declares that no other transaction reads or writes the keys `from <= key < to` before this
@@ -313,8 +313,8 @@ public final class Transaction {
     ///   another transaction has stored the key
     public boolean lockPipelined(byte[] key, RowLockMode strength, @Nullable Runnable clash) {
         return isolation == Isolation.READ_COMMITTED
-                && !hasWritten(key)
                 && !privateRanges.contains(key)
+                && !hasWritten(key)
                 && pendingLocks.add(Key.wrap(key), strength, clash);
     }
 
@@ -337,7 +337,7 @@ public final class Transaction {
     /// Releases the lock of a key whose row is gone, so that others can insert the key. Does
     /// nothing if this transaction has written the key.
     public void releaseLock(byte[] key) {
-        if (!hasWritten(key) && !privateRanges.contains(key)) {
+        if (!privateRanges.contains(key) && !hasWritten(key)) {
             locks.reduce(Map.of(Key.wrap(key), 0));
         }
     }
@@ -374,7 +374,7 @@ public final class Transaction {
 
     /// Whether the transaction has written or deleted a key.
     boolean hasWritten(byte[] key) {
-        return buffer.contains(key);
+        return privateRanges.prepareRead(key) && buffer.contains(key);
     }
 
     public RowMoves moves() {
@@ -383,7 +383,7 @@ public final class Transaction {
 
     /// Whether the current command, or a trigger or function within it, wrote or deleted this key.
     public boolean hasJustWritten(byte[] key) {
-        int newest = buffer.newestCommand(key);
+        int newest = privateRanges.prepareRead(key) ? buffer.newestCommand(key) : -1;
         return newest >= 0
                 ? newest >= snapshots.current().command()
                 : privateRanges.hasJustSent(key, snapshots.current().command());
@@ -392,7 +392,8 @@ public final class Transaction {
     /// Whether a trigger or function wrote this key before its calling statement did. False for
     /// rows that were already sent ahead.
     public boolean wasWrittenByNestedCode(byte[] key) {
-        return buffer.firstDepthSince(key, snapshots.current().command()) > snapshots.depth();
+        return privateRanges.prepareRead(key)
+                && buffer.firstDepthSince(key, snapshots.current().command()) > snapshots.depth();
     }
 
     public ReadSet readSet() {
@@ -460,32 +461,18 @@ public final class Transaction {
             beginStatement(false);
             deferred.set(null, false);
         }
+        privateRanges.settle();
         if (buffer.isEmpty() && !privateRanges.hasSent()) {
             return null;
         }
 
         if (buffer.hasSpilled() || buffer.heapBytes() > COMMAND_BYTES) {
-            privateRanges.sendAhead(PrivateRanges.ALL, number.get());
+            privateRanges.sendAll(isUnlimited());
         }
         boolean isLarge =
                 (buffer.hasSpilled() || readSet.hasSpilled() || buffer.heapBytes() > heapLimit / 2)
                         && isUnlimited();
-        var writes = isLarge ? new ArrayList<Write>() : buffer.allWrites();
-        var relied = new ArrayList<Expect>();
-        if (!isLarge) {
-            readSet.keys().forEachRemaining(relied::add);
-        }
-        privateRanges.finish(writes, relied, readSet.ranges());
-        return new ReplicatedStore.Effects(
-                new TxnId(0, number.get()),
-                readSet.rangesAt(),
-                0,
-                writes,
-                relied,
-                readSet.ranges(),
-                null,
-                0,
-                isLarge ? new BufferedEffects(buffer, readSet) : null);
+        return new BufferedEffects(buffer, readSet).toEffects(number.get(), isLarge, privateRanges);
     }
 
     /// Releases the locks, closes the snapshots and deletes the temporary files.

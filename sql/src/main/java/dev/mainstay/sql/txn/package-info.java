@@ -7,7 +7,8 @@
 ///   [StoredRow], [Isolation], [Recency], [ReadProof], [LeaderSnapshots], [ExportedSnapshots],
 ///   [SharedView], [ReplayControl], [SnapshotTooOld].
 /// - Writing: [WriteBuffer], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
-///   [PrivateRanges], [DeadRanges], [ReadRanges], [SpilledEffects], [BufferedEffects].
+///   [PrivateRanges], [PrivateRange], [DeadRanges], [ReadRanges], [SpilledEffects],
+///   [BufferedEffects].
 /// - Locks of a transaction or session: [OwnedLocks], [HeldLocks], [PendingLocks], [WriterLocks],
 ///   [TablesInUse], [SessionLocks], [RowLockMode], [LockWait].
 /// - Locks of the node: [LocalLockOwners], [LeaderLocks], [Annulment], [DescriptorRenewals]. The

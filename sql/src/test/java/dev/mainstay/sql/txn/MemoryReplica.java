@@ -22,6 +22,7 @@ import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -48,6 +49,7 @@ public final class MemoryReplica implements ReplicatedStore {
     private final AtomicLong terms;
 
     private final AtomicBoolean losesNextAnswer = new AtomicBoolean();
+    private final AtomicLong ingests = new AtomicLong();
     private final AtomicLong proofs = new AtomicLong();
 
     private final List<MemoryReplica> nodes;
@@ -394,6 +396,35 @@ public final class MemoryReplica implements ReplicatedStore {
         }
         awaitMajority();
         return commitNow(effects);
+    }
+
+    /// Holds a few commands back, and then applies the last one first.
+    @Override
+    public Pipeline openPipeline() {
+        var inFlight = new ArrayDeque<Runnable>();
+        return new Pipeline() {
+            @Override
+            public void send(Command command, long bytes, Consumer<Verdict> check) {
+                ingests.addAndGet(command instanceof Command.Ingest ? 1 : 0);
+                inFlight.push(() -> check.accept(apply(command)));
+                if (inFlight.size() > 3) {
+                    finish();
+                }
+            }
+
+            @Override
+            public void finish() {
+                awaitMajority();
+                while (!inFlight.isEmpty()) {
+                    inFlight.pop().run();
+                }
+            }
+        };
+    }
+
+    /// How many `Ingest` commands this node has proposed.
+    public long ingests() {
+        return ingests.get();
     }
 
     private void awaitMajority() {

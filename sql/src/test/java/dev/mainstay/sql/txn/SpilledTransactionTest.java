@@ -73,7 +73,7 @@ class SpilledTransactionTest {
     private final class Run {
 
         private final Random random;
-        private final int keys;
+        private int keys;
         private final Transaction transaction = begin(Isolation.READ_COMMITTED);
         private final List<Savepoint> savepoints = new ArrayList<>();
         private final List<OpenCursor> cursors = new ArrayList<>();
@@ -189,6 +189,30 @@ class SpilledTransactionTest {
             assertThat(committed()).isEqualTo(List.copyOf(run.newest.entrySet()));
         }
         assertThat(TempFile.filesCreated()).isGreaterThan(files);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2000", "2, 6000", "3, 20000"})
+    void aLoadIntoAPrivateRange_matchesTheModel_whateverInterruptsIt(int seed, int heapLimit) {
+        database = replica.newDatabase(heapLimit);
+        var random = new Random(seed + Long.getLong("seed", 0));
+        var run = new Run(random, 1);
+        run.transaction.addPrivateRange(bytes("t"), bytes("u"));
+        for (int round = 0; round < 150; round++) {
+            for (int i = random.nextInt(100); i > 0; i--) {
+                var key = key(run.keys++);
+                run.transaction.put(key, bytes("loaded"));
+                run.newest.put(text(key, 0), "loaded");
+            }
+            for (int i = random.nextInt(10); i > 0; i--) {
+                run.step();
+            }
+        }
+        run.closeCursors(0);
+        database.commit(run.transaction);
+
+        assertThat(committed()).isEqualTo(List.copyOf(run.newest.entrySet()));
+        assertThat(replica.ingests()).isPositive();
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.sql.txn.ReplicatedStore;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Verdict;
 import java.util.ArrayDeque;
@@ -13,7 +14,7 @@ import java.util.function.LongConsumer;
 ///
 /// While other transactions commit, only one command is in flight, so that a short transaction
 /// waits for one large command at most.
-final class BulkCommands {
+final class BulkCommands implements ReplicatedStore.Pipeline {
     private static final int IN_FLIGHT_MAX = 3;
 
     private final Gateway gateway;
@@ -34,12 +35,8 @@ final class BulkCommands {
         revision = gateway.since();
     }
 
-    /// Proposes a command as soon as there is room for it. Throws 57P03 if an earlier command found
-    /// no leader.
-    ///
-    /// @param bytes roughly the command's size
-    /// @param check gets the verdict, during a later call of this object, and may throw
-    void send(Command command, long bytes, Consumer<Verdict> check) {
+    @Override
+    public void send(Command command, long bytes, Consumer<Verdict> check) {
         long now = gateway.since();
         boolean areOthersWriting = now - revision > IN_FLIGHT_MAX;
         revision = now;
@@ -48,8 +45,8 @@ final class BulkCommands {
         inFlight.add(new InFlight(new RetriedCommand(gateway, command, timeoutNanos), check));
     }
 
-    /// Waits until this node has applied all commands.
-    void finish() {
+    @Override
+    public void finish() {
         awaitAllBut(0);
     }
 

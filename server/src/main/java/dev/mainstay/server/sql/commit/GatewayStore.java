@@ -321,11 +321,7 @@ public final class GatewayStore implements ReplicatedStore {
 
     /// Returns this member's progress, for other nodes whose commits wait for it.
     public MemberProgress progress(long flushed, long applied) {
-        var reached =
-                StandbyWait.localProgress(gateway, flushed, applied)
-                        .withPressure(gateway.store().pressure());
-        var shown = replay.position();
-        return shown == null ? reached : reached.showing(shown.index());
+        return standbyWait.report(flushed, applied, replay);
     }
 
     /// Waits until a leader is known. Throws [LockOwner.LostException] if it is this node.
@@ -397,6 +393,11 @@ public final class GatewayStore implements ReplicatedStore {
     public CommitResult commit(Effects effects) {
         var command = new RetriedCommand(gateway, stage(effects), timeoutNanos);
         return InternalCommits.run(() -> answer(effects.id(), command.await()));
+    }
+
+    @Override
+    public Pipeline openPipeline() {
+        return pacing.open();
     }
 
     /// Sends the parts of the effects, if they are large, and returns the command that commits

@@ -6,6 +6,7 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.MemberProgress;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.txn.ReplayControl;
 import dev.mainstay.sql.txn.SyncStandbyRule;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import java.util.Comparator;
@@ -56,10 +57,18 @@ final class StandbyWait {
         this.link = link;
     }
 
+    /// Returns this member's progress for another member, after a brief wait for both indexes.
+    MemberProgress report(long flushed, long applied, ReplayControl replay) {
+        var reached =
+                localProgress(gateway, flushed, applied).withPressure(gateway.store().pressure());
+        var shown = replay.position();
+        return shown == null ? reached : reached.showing(shown.index());
+    }
+
     /// Waits briefly until this member has reached both indexes, and returns its progress. Only
     /// entries known to be committed count as flushed: beyond them a former leader may have
     /// different entries.
-    static MemberProgress localProgress(Gateway gateway, long flushed, long applied) {
+    private static MemberProgress localProgress(Gateway gateway, long flushed, long applied) {
         long end = System.nanoTime() + REPLY_DELAY_NANOS_MAX;
         while (true) {
             var now = localProgress(gateway);

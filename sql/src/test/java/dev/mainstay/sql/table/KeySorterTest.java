@@ -1,0 +1,37 @@
+package dev.mainstay.sql.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.Random;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class KeySorterTest {
+
+    /// Keys share long prefixes, are prefixes of each other and repeat. Some entries exceed a
+    /// block.
+    @ParameterizedTest
+    @CsvSource({"0, 1000", "1, 1000", "3000, 100000000", "3000, 5000"})
+    void entries_comeOutInKeyOrder_withTheirValues(int count, long memory) {
+        var random = new Random(count + memory);
+        var hex = HexFormat.of();
+        var expected = new ArrayList<String>();
+        var found = new ArrayList<String>();
+        try (var sorter = new KeySorter(memory)) {
+            for (int i = 0; i < count; i++) {
+                var key = new byte[3 + random.nextInt(14)];
+                for (int at = 3; at < key.length; at++) {
+                    key[at] = (byte) (random.nextInt(6) == 0 ? -1 : 0);
+                }
+                int length = key.length == 16 && key[9] != 0 ? 70_000 : key.length;
+                sorter.add(key, new byte[length]);
+                expected.add(hex.formatHex(key) + " " + length);
+            }
+            sorter.forEach((key, value) -> found.add(hex.formatHex(key) + " " + value.length));
+        }
+
+        assertThat(found).isEqualTo(expected.stream().sorted().toList());
+    }
+}
