@@ -69,6 +69,10 @@ class EarlyStopTest {
         check("GroupAggregate", "select * from counts order by author desc limit 3");
         check("GroupAggregate", "select title, author, count(*) from posts group by 1, 2 limit 3");
         check("GroupAggregate", "select exists (select from counts where n > 1)");
+        check(
+                "Group Key: ()",
+                "select author, count(*) from posts group by rollup (author) order by 1 limit 3");
+        check("InitPlan", "select exists (select distinct title from posts order by 1 limit 1)");
         check("Unique", "select distinct author from posts order by 1 limit 3");
         check("Unique", "select distinct on (author) id from posts order by author, title limit 3");
         check("Limit", "select distinct score from users where score = 7");

@@ -6,10 +6,12 @@ import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +76,46 @@ final class GroupingPlanner {
                 || !query.groupingSets.isEmpty();
     }
 
+    /// Returns the order in which the grouping sets can be computed in one pass, because each set
+    /// contains the smaller ones as in a ROLLUP. Empty if there is no such order, or only one set.
+    List<Query.GroupClause> rollup() {
+        if (!hasSets || query.groupBy.stream().anyMatch(clause -> clause.operator() == 0)) {
+            return List.of();
+        }
+        var groups = new LinkedHashSet<Integer>();
+        for (var set :
+                query.groupingSets.stream().sorted(Comparator.comparingInt(List::size)).toList()) {
+            if (!set.containsAll(groups)) {
+                return List.of();
+            }
+            groups.addAll(set);
+        }
+        return groups.stream()
+                .flatMap(group ->
+                        query.groupBy.stream().filter(clause -> clause.group() == group).limit(1))
+                .toList();
+    }
+
+    /// Returns the order of a sorted rollup's rows. A subtotal follows its rows, so its NULLs are
+    /// last.
+    private List<Path.Order> rollupOrder() {
+        var order = new ArrayList<Expr.SortKey>();
+        for (var clause : rollup()) {
+            if (clause.areNullsFirst()) {
+                break;
+            }
+            var column = columns.get(Objects.requireNonNull(groupPositions.get(clause.group())));
+            order.add(
+                    new Expr.SortKey(
+                            column,
+                            clause.operator(),
+                            clause.equality(),
+                            clause.isDescending(),
+                            false));
+        }
+        return level.orders.of(order);
+    }
+
     private Expr key(int group) {
         var key = grouped.get(group);
         if (key == null) {
@@ -85,9 +127,11 @@ final class GroupingPlanner {
     /// Adds the grouping step, and rewrites `targets` in terms of its output.
     ///
     /// @param order the keys of GROUP BY
+    /// @param rollup the keys of [#rollup]
     List<PlanDraft> plan(
             List<PlanDraft> inputs,
             List<Expr.SortKey> order,
+            List<Expr.SortKey> rollup,
             List<Expr> targets,
             @Nullable Expr having) {
         for (int i = 0; i < targets.size(); i++) {
@@ -116,6 +160,18 @@ final class GroupingPlanner {
                                 step.plan(),
                                 step.layout(),
                                 SortOrders.leading(input.order(), sorted::contains)));
+            }
+        }
+        var presorted =
+                ready.stream()
+                        .filter(input ->
+                                SortOrders.shared(input.order(), level.orders.of(rollup)) > 0
+                                        || !costs().isEnabled("enable_hashagg"))
+                        .toList();
+        if (!rollup.isEmpty() && !presorted.isEmpty()) {
+            for (var input : sorts.sorted(presorted, rollup, null)) {
+                var step = aggregate(input, groups, true);
+                steps.add(new PlanDraft(step.plan(), step.layout(), rollupOrder()));
             }
         }
         steps.add(aggregate(cheapest, groups, false));

@@ -70,16 +70,7 @@ final class QueryPlanner {
 
     /// Plans the query for EXISTS, which needs no columns.
     PlanDraft planExistence() {
-        boolean dependsOnAll =
-                query.setOperation != null
-                        || query.hasAggregates
-                        || query.having != null
-                        || query.hasSetReturning
-                        || query.offset != null
-                        || query.limit != null
-                        || !query.rowMarks.isEmpty()
-                        || !query.groupingSets.isEmpty();
-        if (dependsOnAll) {
+        if (!SemiJoinConversion.existsByWhere(query)) {
             return Candidates.fastest(plan());
         }
         new CtePlanner(level.scope).plan();
@@ -189,19 +180,18 @@ final class QueryPlanner {
             return List.of(oneRow(having));
         }
         var grouping = new GroupingPlanner(level, query, grouped);
-        boolean canSort = !query.groupBy.isEmpty() && query.groupingSets.size() <= 1;
         var keys = keys(query.groupBy);
-        var inputs =
-                source.candidates(
-                        needed,
-                        canSort
-                                ? new UsefulOrders.Wanted(wantedOrders(targets), keys)
-                                : UsefulOrders.Wanted.NONE);
+        var rollup = keys(grouping.rollup());
+        var wanted =
+                query.groupingSets.size() > 1 || query.groupBy.isEmpty()
+                        ? new UsefulOrders.Wanted(List.of(rollup), List.of())
+                        : new UsefulOrders.Wanted(wantedOrders(targets), keys);
+        var inputs = source.candidates(needed, wanted);
         var extremes =
                 new MinMaxByIndex(level, source.preparer)
                         .plan(Candidates.cheapest(inputs).plan().cost());
         var step = extremes == null ? null : known(targets, having, extremes);
-        return step == null ? grouping.plan(inputs, keys, targets, having) : List.of(step);
+        return step == null ? grouping.plan(inputs, keys, rollup, targets, having) : List.of(step);
     }
 
     private static PlanDraft oneRow(@Nullable Expr condition) {

@@ -109,6 +109,11 @@ final class SemiJoinConversion {
     /// Returns whether FROM and WHERE alone decide if the query has a row. DISTINCT, ORDER BY and
     /// the select list do not matter, and neither does `LIMIT 1`.
     static boolean isOnlyWhere(Query query) {
+        return existsByWhere(query) && query.ctes.isEmpty();
+    }
+
+    /// Like [#isOnlyWhere], but the query may have common table expressions.
+    static boolean existsByWhere(Query query) {
         return query.command == Query.Command.SELECT
                 && query.setOperation == null
                 && !query.hasAggregates
@@ -118,8 +123,7 @@ final class SemiJoinConversion {
                 && query.having == null
                 && query.offset == null
                 && (query.limit == null || isPositive(query.limit))
-                && query.rowMarks.isEmpty()
-                && query.ctes.isEmpty();
+                && query.rowMarks.isEmpty();
     }
 
     private static boolean isPositive(Expr limit) {

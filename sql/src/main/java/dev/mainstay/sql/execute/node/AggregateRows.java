@@ -5,9 +5,13 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.plan.tree.Plan;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Aggregates an input that is sorted by the group keys, or all rows as one group. PostgreSQL's
+/// Aggregates an input that is sorted by the group keys, or all rows as one group. With several
+/// grouping sets, a group is returned before the larger groups that contain it. PostgreSQL's
 /// counterpart is `nodeAgg.c`.
 final class AggregateRows implements Rows {
 
@@ -16,72 +20,117 @@ final class AggregateRows implements Rows {
     private final Rows input;
     private final @Nullable Object[] nothing;
 
-    /// The keys of the current group, or null before the first row.
-    private @Nullable Object @Nullable [] group;
-
-    private Aggregate.State[] states = {};
+    private final Group[] groups;
+    private final @Nullable Object[] keys;
+    private final ArrayDeque<@Nullable Object[]> finished = new ArrayDeque<>();
     private boolean isOver;
+
+    /// The current group of one grouping set.
+    private final class Group {
+        final AggregateStep[] steps;
+        final int[] members;
+        final long ungrouped;
+
+        /// The values of the set's keys, or null before the first row.
+        @Nullable Object @Nullable [] values;
+
+        Aggregate.State[] states = {};
+
+        Group(List<Integer> set) {
+            steps = shape.steps(set);
+            members = set.stream().mapToInt(i -> i).toArray();
+            ungrouped = shape.ungrouped(set);
+        }
+
+        void add(@Nullable Object[] row) {
+            if (values == null || !isSame(values)) {
+                finish();
+                begin(row);
+            }
+            for (int i = 0; i < states.length; i++) {
+                steps[i].add(states[i], row);
+            }
+        }
+
+        private void begin(@Nullable Object[] row) {
+            values = new @Nullable Object[keys.length];
+            for (int i : members) {
+                values[i] = keys[i];
+            }
+            states = GroupShape.begin(steps, row, execution.memory().work());
+        }
+
+        private boolean isSame(@Nullable Object[] current) {
+            for (int i : members) {
+                var equality = shape.equalities[i];
+                if (equality != null && !HashableEquality.areSame(equality, current[i], keys[i])) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        private void finish() {
+            if (values != null) {
+                finished.add(shape.row(values, states, ungrouped));
+            }
+        }
+
+        void end() {
+            // A set without keys has a group even where there are no rows.
+            if (values == null && members.length == 0) {
+                begin(nothing);
+            }
+            finish();
+        }
+    }
 
     private AggregateRows(Plan.Aggregate plan, GroupShape shape, Execution execution) {
         this.execution = execution;
         this.shape = shape;
         input = execution.open(plan.input());
         nothing = new @Nullable Object[plan.input().width()];
+        keys = new @Nullable Object[shape.keys.length];
+        groups =
+                shape.sets.stream()
+                        .sorted(Comparator.comparingInt(set -> -set.size()))
+                        .map(Group::new)
+                        .toArray(Group[]::new);
     }
 
     static Rows open(Plan.Aggregate plan, Execution execution) {
         var shape = new GroupShape(plan, execution);
-        boolean isSimple = shape.sets.size() == 1 && (plan.isSorted() || plan.keys().isEmpty());
-        return isSimple
+        return plan.isSorted() || plan.keys().isEmpty()
                 ? new AggregateRows(plan, shape, execution)
                 : new HashAggregateRows(plan, shape, execution);
     }
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        if (isOver) {
-            return null;
-        }
-        @Nullable Object[] keys = new @Nullable Object[shape.keys.length];
-        for (var row = input.next(); row != null; row = input.next()) {
+        while (finished.isEmpty() && !isOver) {
             execution.checkCancelled();
-            ProjectRows.fill(keys, shape.keys, row);
-            if (group != null && isSame(group, keys)) {
-                shape.add(states, row);
-                continue;
-            }
-            var done = group == null ? null : shape.row(group, states, 0);
-            group = keys;
-            states = shape.begin(row, execution.memory().work());
-            shape.add(states, row);
-            if (done != null) {
-                return done;
-            }
-            keys = new @Nullable Object[keys.length];
-        }
-        isOver = true;
-        if (group != null) {
-            return shape.row(group, states, 0);
-        }
-        // Without GROUP BY there is a group even where there are no rows.
-        return keys.length == 0
-                ? shape.row(keys, shape.begin(nothing, execution.memory().work()), 0)
-                : null;
-    }
-
-    private boolean isSame(@Nullable Object[] a, @Nullable Object[] b) {
-        for (int i = 0; i < a.length; i++) {
-            var equality = shape.equalities[i];
-            if (equality != null && !HashableEquality.areSame(equality, a[i], b[i])) {
-                return false;
+            var row = input.next();
+            if (row == null) {
+                isOver = true;
+                for (var group : groups) {
+                    group.end();
+                }
+            } else {
+                ProjectRows.fill(keys, shape.keys, row);
+                for (var group : groups) {
+                    group.add(row);
+                }
             }
         }
-        return true;
+        return finished.poll();
     }
 
     @Override
     public void rewind() {
-        group = null;
+        for (var group : groups) {
+            group.values = null;
+        }
+        finished.clear();
         isOver = false;
         input.rewind();
     }

@@ -68,23 +68,22 @@ final class GroupShape {
                 : ExprTree.map(expression, child -> without(child, set));
     }
 
-    /// @param first a row of the group, or a row of NULLs if the group is empty
-    Aggregate.State[] begin(@Nullable Object[] first, long limit) {
-        return begin(steps, first, limit);
+    /// Returns a bit for each key that the set leaves out.
+    long ungrouped(List<Integer> set) {
+        long missing = 0;
+        for (int i = 0; i < keys.length; i++) {
+            missing |= set.contains(i) ? 0 : 1L << i;
+        }
+        return missing;
     }
 
+    /// @param first a row of the group, or a row of NULLs if the group is empty
     static Aggregate.State[] begin(AggregateStep[] steps, @Nullable Object[] first, long limit) {
         var states = new Aggregate.State[steps.length];
         for (int i = 0; i < states.length; i++) {
             states[i] = steps[i].begin(first, limit);
         }
         return states;
-    }
-
-    void add(Aggregate.State[] states, @Nullable Object[] row) {
-        for (int i = 0; i < states.length; i++) {
-            steps[i].add(states[i], row);
-        }
     }
 
     /// Builds a group's output row.

@@ -50,11 +50,7 @@ final class HashGroups {
                 IntStream.range(0, shape.keys.length)
                         .filter(i -> shape.equalities[i] == null)
                         .toArray();
-        long missing = 0;
-        for (int i = 0; i < shape.keys.length; i++) {
-            missing |= set.contains(i) ? 0 : 1L << i;
-        }
-        ungrouped = missing;
+        ungrouped = shape.ungrouped(set);
         key = new @Nullable Object[compared.length];
         var equalities = new HashableEquality[compared.length];
         for (int i = 0; i < compared.length; i++) {

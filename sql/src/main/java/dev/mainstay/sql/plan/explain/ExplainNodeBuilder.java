@@ -332,8 +332,9 @@ final class ExplainNodeBuilder {
                 }
             }
             if (!keys.isEmpty() || hasSets) {
-                var label = hasSets ? "Hash Key" : "Group Key";
-                node.detail(unique(node, label), keys);
+                var label =
+                        hasSets && !plan.isSorted() && !keys.isEmpty() ? "Hash Key" : "Group Key";
+                node.detail(unique(node, label), keys.isEmpty() ? List.of("()") : keys);
             }
         }
         return node;

@@ -249,7 +249,8 @@ public sealed interface Plan {
     ///   compared, and the group's first row supplies it
     /// @param sets the grouping sets, as indexes into `keys`
     /// @param aggregates their arguments read the input row
-    /// @param isSorted whether the input is sorted by the keys; otherwise a hash table is used
+    /// @param isSorted whether the rows of each group are adjacent in the input, for every grouping
+    ///   set; otherwise hash tables are used
     record Aggregate(
             Plan input,
             List<Expr> keys,
