@@ -4,9 +4,9 @@ import dev.mainstay.sql.ast.SessionStmt.VacuumRelation;
 import dev.mainstay.sql.ast.SessionStmt.VacuumStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.BuiltInObjects;
-import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.Notice;
@@ -20,8 +20,12 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.service.TableActivity.Event;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.session.Engine.StatementContext;
+import dev.mainstay.sql.table.RowSampler;
+import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
@@ -29,6 +33,7 @@ import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -39,6 +44,9 @@ final class AnalyzeTables {
     private static final Plan.Cost NO_COST = new Plan.Cost(0, 0, 0, 0);
 
     private static final List<String> OFF = List.of("off", "false", "0");
+
+    /// A larger table is sampled instead of scanned, and its number of rows is an estimate.
+    private static final long SCANNED_BYTES_MAX = 128 << 20;
 
     private final Database database;
     private final StatementContext work;
@@ -121,6 +129,8 @@ final class AnalyzeTables {
         tables.removeIf(table -> !table.isPopulated());
         if (isWanted) {
             var transaction = work.transaction();
+            // Only a scan sees the rows that the transaction has written itself.
+            boolean hasWritten = transaction.hasId();
             var before = work.catalog().snapshot(transaction);
             var editor = new CatalogEditor(database, transaction, work.catalog(), before);
             for (var table : tables) {
@@ -128,11 +138,24 @@ final class AnalyzeTables {
                 for (var kind : List.of(Kind.SCANS, Kind.READ)) {
                     own.put(kind, activity.count(table.oid(), kind));
                 }
-                try {
-                    editor.put(statistics(table));
-                } catch (CatalogChangedException _) {
-                    // Another session has stored newer statistics since this snapshot.
-                }
+                boolean isSampled =
+                        !hasWritten
+                                && work.env().engine().sizes().roughBytes(table)
+                                        > SCANNED_BYTES_MAX;
+                var statistics =
+                        isSampled
+                                ? sample(
+                                        database,
+                                        transaction,
+                                        table,
+                                        before,
+                                        work.env().statementMicros())
+                                : statistics(table);
+                editor.put(
+                        database.store().allows(Feature.AUTO_ANALYZE)
+                                ? statistics.after(
+                                        before.statistics(table.oid()), table.storage(), false)
+                                : statistics);
                 // ANALYZE's own scans must not count as sequential scans, which hint at a missing
                 // index.
                 own.forEach((kind, count) ->
@@ -144,7 +167,18 @@ final class AnalyzeTables {
         }
     }
 
-    private static boolean isStored(Relation relation) {
+    /// Computes statistics from a sample of the committed rows that the transaction sees.
+    static TableStatistics sample(
+            Database database,
+            Transaction transaction,
+            Relation table,
+            CatalogView catalog,
+            long now) {
+        var layout = new TableLayout(table, oid -> Objects.requireNonNull(catalog.type(oid)));
+        return RowSampler.statistics(database.store(), transaction.snapshots().view(), layout, now);
+    }
+
+    static boolean isStored(Relation relation) {
         return relation.oid() >= CatalogKeys.FIRST_OID
                 && (relation.kind() == RelationKind.TABLE
                         || relation.kind() == RelationKind.MATERIALIZED_VIEW);

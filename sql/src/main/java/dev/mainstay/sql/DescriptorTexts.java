@@ -19,6 +19,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.service.ObjectDescriber;
 import dev.mainstay.sql.service.StoredSqlDisplay;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -90,7 +91,7 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
     /// Formats the check of a domain, the only expression that can name something (VALUE) other
     /// than a column.
     private String domainCheck(String sql, boolean isPretty) {
-        for (var object : env.catalog().objects()) {
+        for (var object : env.catalog().objects(CatalogPrefix.TYPE)) {
             if (object instanceof UserType domain) {
                 for (var check : domain.checks()) {
                     if (check.expression().equals(sql)) {

@@ -1,6 +1,7 @@
 package dev.mainstay.sql;
 
 import dev.mainstay.sql.memory.BoundedCache;
+import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.type.Formats;
@@ -68,9 +69,11 @@ final class PlanCache {
         return false;
     }
 
-    @Nullable PlannedStatement find(PlanKey key, long epoch) {
+    @Nullable PlannedStatement find(PlanKey key, long epoch, TableActivity tables) {
         var found = plans.get(key);
-        return found == null || found.catalogEpoch() != epoch || found.isOutdated() ? null : found;
+        return found == null || found.catalogEpoch() != epoch || found.isOutdated(tables)
+                ? null
+                : found;
     }
 
     /// @param allocated the bytes allocated during planning, an upper bound of the plan's size

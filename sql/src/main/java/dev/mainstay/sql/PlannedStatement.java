@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.TableUse;
+import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.session.Engine.Prepared;
 import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.setting.SessionSettings;
@@ -65,13 +66,19 @@ record PlannedStatement(
                 0);
     }
 
-    /// A plan expires after a minute, unless it reads one row by key, which suits a table of any
-    /// size.
+    /// A plan expires when one of its tables has tripled, and else after a minute, since other
+    /// nodes insert too. A plan that reads one row by key suits a table of any size.
     @Override
-    public boolean isOutdated() {
-        return failure == null
-                && System.nanoTime() - made > LIFETIME
-                && !(plan.subPlans().isEmpty() && isPoint(plan.root()));
+    public boolean isOutdated(TableActivity tables) {
+        if (failure != null || (plan.subPlans().isEmpty() && isPoint(plan.root()))) {
+            return false;
+        }
+        for (var access : accesses) {
+            if (tables.hasGrownSince(access.relation(), made)) {
+                return true;
+            }
+        }
+        return System.nanoTime() - made > LIFETIME;
     }
 
     private static boolean isPoint(Plan plan) {

@@ -87,8 +87,30 @@ final class SessionPlanContext implements PlanContext {
     @Override
     public Statistics statistics() {
         var analyzed = new CatalogStatistics(catalog());
-        var sizes = env.engine().sizes();
-        return new SizedStatistics(analyzed, catalog(), sizes::roughBytes);
+        return new SizedStatistics(analyzed, catalog(), new Sizes());
+    }
+
+    private final class Sizes implements SizedStatistics.Sizes {
+
+        @Override
+        public long bytesOnDisk(Relation table) {
+            return env.engine().sizes().roughBytes(table);
+        }
+
+        @Override
+        public long ownRows(Relation table) {
+            return env.session()
+                    .current()
+                    .transaction()
+                    .tables()
+                    .insertedRows(table.storage())
+                    .get();
+        }
+
+        @Override
+        public void assume(Relation table, double rows) {
+            env.engine().activity().notePlanned(table.oid(), rows);
+        }
     }
 
     @Override

@@ -47,6 +47,7 @@ import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.session.Engine;
+import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.system.SystemCatalog;
 import dev.mainstay.sql.table.RowChangeTexts;
@@ -96,6 +97,11 @@ public final class SqlEngine implements Engine {
         this.slots = new SlotStore(database);
     }
 
+    /// Creates the automatic ANALYZE of the node that has these sessions.
+    public AutoAnalyze autoAnalyze(Sessions sessions, CatalogStore catalogs) {
+        return new AutoAnalyze(database, tables, sessions, catalogs);
+    }
+
     /// See [CatalogRepair].
     public static List<String> repair(Database database, CatalogStore catalog) {
         return CatalogRepair.run(database, catalog);
@@ -118,7 +124,7 @@ public final class SqlEngine implements Engine {
                 display,
                 new SystemCatalog(env),
                 tables.activity(),
-                new StoredSizes(database, env),
+                new StoredSizes(database, tables, env),
                 changes.of(env),
                 slots,
                 new RowChangeTexts(env),
@@ -155,7 +161,10 @@ public final class SqlEngine implements Engine {
             @Nullable VariableResolver variables,
             StatementContext work) {
         var key = variables == null ? PlanCache.key(source, types, work) : null;
-        var known = key == null ? null : plans.find(key, work.env().catalog().epoch());
+        var known =
+                key == null
+                        ? null
+                        : plans.find(key, work.env().catalog().epoch(), tables.activity());
         if (known == null) {
             long before = HeapUser.allocatedByThread();
             known = planner.plan(source, types, variables, work);

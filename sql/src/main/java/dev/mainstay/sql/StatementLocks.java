@@ -2,7 +2,9 @@ package dev.mainstay.sql;
 
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.query.TableUse;
+import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.Collection;
@@ -55,12 +57,22 @@ record StatementLocks(List<Lock> locks) {
     /// @param mayReadOld whether to ignore such a change of a table that is only read
     boolean take(Transaction transaction, boolean mayReadOld) {
         var tables = transaction.tables();
+        // With a fixed snapshot the session compares the plan with the newest catalog afterwards.
+        boolean isReplanned = mayReadOld && transaction.isolation() == Isolation.REPEATABLE_READ;
         for (var lock : locks) {
             var descriptor = CatalogKeys.relation(lock.relation).bytes();
             boolean isCurrent =
                     lock.mode == TableLockMode.ACCESS_SHARE
                             ? tables.lockForReading(lock.relation, descriptor) || mayReadOld
-                            : tables.use(lock.relation, descriptor, lock.mode);
+                            : tables.use(lock.relation, descriptor, lock.mode)
+                                    || (isReplanned
+                                            && tables.accept(
+                                                    lock.relation,
+                                                    descriptor,
+                                                    lock.mode,
+                                                    (seen, newest) ->
+                                                            NewestCatalog.isWritable(
+                                                                    descriptor, seen, newest)));
             if (!isCurrent) {
                 return false;
             }

@@ -11,7 +11,8 @@
 /// - Isolation: [ListAppend], [Transactions], [VersionOrder], [Observations], [DependencyGraph],
 ///   [Cycles].
 /// - One workload each: [BankChecker], [CounterChecker], [SetChecker], [RulesChecker],
-///   [LeaseChecker], [LockChecker], [WatchChecker], [ReadModesChecker], [LargeTransactionChecker].
+///   [LeaseChecker], [LockChecker], [WatchChecker], [ReadModesChecker], [LargeTransactionChecker],
+///   [IndexChecker].
 /// - All workloads: [Availability], [RecoveryChecker], [RevisionFloor].
 @NullMarked
 package dev.mainstay.jepsen.checker;

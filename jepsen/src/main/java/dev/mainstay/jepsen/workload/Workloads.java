@@ -29,6 +29,7 @@ public final class Workloads {
                         SqlAppendWorkload::repeatableRead,
                         SqlAppendWorkload::readCommitted,
                         SqlRulesWorkload::new,
+                        SqlIndexWorkload::new,
                         SqlCounterWorkload::new,
                         SqlReadsWorkload::new,
                         SqlLargeWorkload::new)) {

@@ -77,6 +77,8 @@ class PostgresComparisonTest {
                     client.run("drop schema public cascade");
                     client.run("create schema public");
                 }
+                // Plans, and with them the order of rows, must not depend on the time.
+                other.run("alter system set autovacuum = off");
                 for (var statement : statements) {
                     var left = shown(statement, one.run(statement));
                     var right = shown(statement, other.run(statement));

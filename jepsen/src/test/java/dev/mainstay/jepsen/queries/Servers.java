@@ -44,6 +44,8 @@ final class Servers implements AutoCloseable {
     Servers(int postgresPort, String postgresDatabase, int mainstayPort) throws IOException {
         postgres = new SqlClient(postgresPort, postgresDatabase, SETTINGS);
         mainstay = new SqlClient(mainstayPort, "postgres", SETTINGS);
+        // A seed must lead to the same plans in every run.
+        run(mainstay, Statement.command("alter system set autovacuum = off"));
     }
 
     /// Gives both sessions an empty schema and their first settings.

@@ -45,6 +45,7 @@ class WorkloadsTest {
                         "sql-append-repeatable",
                         "sql-append-committed",
                         "sql-rules",
+                        "sql-indexes",
                         "sql-counter",
                         "sql-reads",
                         "sql-large");

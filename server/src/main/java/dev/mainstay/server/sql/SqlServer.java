@@ -20,6 +20,7 @@ import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.server.transport.Halt;
 import dev.mainstay.server.trust.ConfiguredTls;
+import dev.mainstay.sql.AutoAnalyze;
 import dev.mainstay.sql.IndexUpgrade;
 import dev.mainstay.sql.SqlEngine;
 import dev.mainstay.sql.catalog.CatalogStore;
@@ -31,6 +32,7 @@ import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Recency;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -88,6 +90,8 @@ public final class SqlServer implements AutoCloseable {
     /// The thread that last ran [#indexUpgrade]. The thread of [#runUpkeep] only.
     private @Nullable Thread indexBuilder;
 
+    private final AutoAnalyzeWorker autoAnalyze;
+
     private SqlServer(
             Gateway gateway,
             LeaderLink link,
@@ -98,6 +102,7 @@ public final class SqlServer implements AutoCloseable {
             EventLog eventLog,
             DigestCheck digestCheck,
             Sessions sessions,
+            AutoAnalyze autoAnalyze,
             PgPort port,
             LeaderWait leaderWait,
             @Nullable HbaFile rules) {
@@ -111,6 +116,7 @@ public final class SqlServer implements AutoCloseable {
         this.eventLog = eventLog;
         this.digestCheck = digestCheck;
         this.sessions = sessions;
+        this.autoAnalyze = new AutoAnalyzeWorker(autoAnalyze);
         this.port = port;
         this.rules = rules;
         indexUpgrade = new IndexUpgrade(database, sessions, new DiscardingClient());
@@ -192,6 +198,7 @@ public final class SqlServer implements AutoCloseable {
                 eventLog,
                 digestCheck,
                 sessions,
+                engine.autoAnalyze(sessions, catalogs),
                 port,
                 leaderWait,
                 rules);
@@ -301,6 +308,7 @@ public final class SqlServer implements AutoCloseable {
                     .replay()
                     .delay(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(delay));
             sessions.runWatchdog();
+            autoAnalyze.startIfDue();
             if (!gateway.isStarting()) {
                 gateway.limitInflightBytes(sessions.setting("ha.max_inflight_bytes"));
             }
@@ -363,7 +371,7 @@ public final class SqlServer implements AutoCloseable {
     /// Returns what ALTER SYSTEM, ALTER DATABASE and ALTER ROLE ALL have set.
     private Map<String, String> settings() {
         var settings = new TreeMap<String, String>();
-        for (var object : sessions.currentCatalog().objects()) {
+        for (var object : sessions.currentCatalog().objects(CatalogPrefix.ROLE_SETTINGS)) {
             if (object instanceof RoleSettings known && known.role() == 0) {
                 var whose =
                         switch (known.database()) {
@@ -396,6 +404,7 @@ public final class SqlServer implements AutoCloseable {
 
     @Override
     public void close() {
+        autoAnalyze.close();
         port.close();
         sessions.close();
         asyncCommits.close();

@@ -14,6 +14,7 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -77,7 +78,7 @@ public final class RolePrivileges {
 
         static Memberships in(CatalogView catalog) {
             var all = new CheckedList<RoleMembership>();
-            for (var object : catalog.objects()) {
+            for (var object : catalog.objects(CatalogPrefix.ROLE_MEMBERSHIP)) {
                 if (object instanceof RoleMembership m) {
                     all.add(m);
                 }

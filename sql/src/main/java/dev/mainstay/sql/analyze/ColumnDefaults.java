@@ -236,7 +236,7 @@ final class ColumnDefaults {
     }
 
     private static int sequence(AnalysisState analysis, Relation relation, Relation.Column column) {
-        for (var other : analysis.catalog.relations()) {
+        for (var other : analysis.catalog.relationsMentioning(relation.oid())) {
             var sequence = other.sequence();
             if (sequence != null
                     && sequence.isIdentity()

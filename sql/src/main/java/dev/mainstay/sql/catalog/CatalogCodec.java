@@ -59,7 +59,11 @@ public final class CatalogCodec {
                     to.number(s.relation())
                             .number(s.rows())
                             .number(s.analyzed())
-                            .list(s.columns(), CatalogCodec::statistics);
+                            .list(s.columns(), CatalogCodec::statistics)
+                            .since(Feature.AUTO_ANALYZE)
+                            .number(s.storage())
+                            .number(s.autoAnalyzed())
+                            .number(s.autoCount());
             case Extension e ->
                     to.number(Extension.toStored(e.oid()))
                             .text(e.name())
@@ -111,7 +115,10 @@ public final class CatalogCodec {
                             from.number(),
                             from.int64(),
                             from.int64(),
-                            from.list(CatalogCodec::statistics));
+                            from.list(CatalogCodec::statistics),
+                            from.number(),
+                            from.int64(),
+                            from.int64());
             case CatalogPrefix.EXTENSION ->
                     new Extension(
                             Extension.fromStored(from.number()),

@@ -6,12 +6,8 @@ import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
-import java.nio.ByteBuffer;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +21,11 @@ public final class CatalogEditor {
     private final Transaction transaction;
     private final SessionCatalog session;
     private final CatalogSnapshot before;
-    private final Map<Key, CatalogObject> objects;
+
     private List<Integer> searchPath;
     private int creation;
 
-    /// The cached result of [#view], or null after a change.
-    private @Nullable CatalogSnapshot view;
+    private CatalogSnapshot view;
 
     /// @param before the catalog as the statement found it, with its search path
     public CatalogEditor(
@@ -42,7 +37,7 @@ public final class CatalogEditor {
         this.transaction = transaction;
         this.session = session;
         this.before = before;
-        this.objects = new HashMap<>(before.byKey());
+
         this.view = before;
         this.searchPath = before.searchPath();
         this.creation = before.creationNamespace();
@@ -50,22 +45,12 @@ public final class CatalogEditor {
 
     /// Returns the catalog with all changes so far.
     public CatalogSnapshot view() {
-        var now = view;
-        if (now == null) {
-            now = CatalogSnapshot.of(objects, before.epoch()).withSearchPath(searchPath, creation);
-            view = now;
-        }
-        return now;
-    }
-
-    /// Returns the current objects, like [CatalogView#objects], without building a view.
-    public Collection<CatalogObject> objects() {
-        return Collections.unmodifiableCollection(objects.values());
+        return view;
     }
 
     /// Returns the current version of an object, or null if it is new.
     public @Nullable CatalogObject current(CatalogObject object) {
-        return objects.get(object.key());
+        return view.object(object.key());
     }
 
     /// Changes the search path for the rest of the statement.
@@ -94,11 +79,14 @@ public final class CatalogEditor {
     /// `newest`.
     public List<CatalogObject> changedIn(CatalogSnapshot newest) {
         var seen = session.committed(transaction);
-        return seen.epoch() == newest.epoch()
-                ? List.of()
-                : newest.objects().stream()
-                        .filter(object -> !object.equals(seen.byKey().get(object.key())))
-                        .toList();
+        var changed = new ArrayList<CatalogObject>();
+        for (var key : newest.differences(seen)) {
+            var object = newest.object(key);
+            if (object != null) {
+                changed.add(object);
+            }
+        }
+        return changed;
     }
 
     /// Locks an object. Throws [CatalogChangedException] if another transaction has changed it
@@ -124,7 +112,7 @@ public final class CatalogEditor {
     /// Returns false if the statement has read a newer version than the snapshot's. That version
     /// may have been changed back since.
     private boolean isAsInSnapshot(Key key) {
-        return Objects.equals(before.byKey().get(key), before.ofSnapshot().byKey().get(key));
+        return Objects.equals(before.object(key), before.ofSnapshot().object(key));
     }
 
     /// Returns whether this transaction has deleted the object.
@@ -136,31 +124,37 @@ public final class CatalogEditor {
     public void put(CatalogObject object) {
         var key = object.key();
         var value = CatalogCodec.encode(object, database::require);
-        lock(key, RowLockMode.NO_KEY_UPDATE);
-        var known = objects.put(key, object);
-        updateNames(known, object);
-        write(key, value);
+        claim(object, RowLockMode.NO_KEY_UPDATE);
+        updateNames(view.object(key), object);
+        write(key, value, object);
     }
 
     public void drop(CatalogObject object) {
         var key = object.key();
-        lock(key, RowLockMode.UPDATE);
-        objects.remove(key);
+        claim(object, RowLockMode.UPDATE);
         updateNames(object, null);
-        write(key, BuiltInObjects.all().containsKey(key) ? CatalogCodec.absent() : null);
+        write(key, BuiltInObjects.all().containsKey(key) ? CatalogCodec.absent() : null, null);
     }
 
-    private void write(Key key, byte @Nullable [] value) {
-        transaction.readSet().expectCurrent(key.bytes());
+    /// Makes sure that no other transaction changes an object. Statistics are exempt: the last
+    /// writer wins, so that an automatic ANALYZE delays and fails nobody.
+    private void claim(CatalogObject object, RowLockMode strength) {
+        if (!(object instanceof TableStatistics)) {
+            lock(object.key(), strength);
+            transaction.readSet().expectCurrent(object.key().bytes());
+        }
+    }
+
+    private void write(Key key, byte @Nullable [] value, @Nullable CatalogObject object) {
         if (value == null) {
             transaction.delete(key.bytes());
         } else {
             transaction.put(key.bytes(), value);
         }
-        long change = session.touch(transaction, key);
-        transaction.put(
-                CatalogKeys.EPOCH.bytes(), ByteBuffer.allocate(Long.BYTES).putLong(change).array());
-        view = null;
+        transaction.put(CatalogKeys.EPOCH.bytes(), session.touch(transaction, key));
+        view =
+                view.with(List.of(key), _ -> object, before.epoch())
+                        .withSearchPath(searchPath, creation);
     }
 
     /// Releases the names that only `known` has, and reserves those that only `next` has.

@@ -6,6 +6,8 @@ import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Objects;
 
 /// Loads the catalog of an earlier revision, with the search path of a new session, and caches the
 /// last few. Thread-safe.
@@ -40,7 +42,7 @@ public final class CatalogHistory {
                 }
             }
         }
-        var loaded = load(view, revision, epoch);
+        var loaded = load(view, revision, epoch, (CatalogSnapshot) present);
         synchronized (kept) {
             kept.addFirst(loaded);
             while (kept.size() > KEPT
@@ -58,7 +60,7 @@ public final class CatalogHistory {
                 .withSearchPath(CatalogSnapshot.DEFAULT_SEARCH_PATH, BuiltInObjects.PUBLIC);
     }
 
-    private static Loaded load(ReadView view, long revision, long epoch) {
+    private static Loaded load(ReadView view, long revision, long epoch, CatalogSnapshot present) {
         var objects = new HashMap<Key, CatalogObject>(BuiltInObjects.all());
         long[] stored = {0};
         view.scan(
@@ -75,6 +77,9 @@ public final class CatalogHistory {
                     }
                     return true;
                 });
-        return new Loaded(CatalogSnapshot.of(objects, epoch), DECODED_FACTOR * stored[0]);
+        var keys = new HashSet<>(objects.keySet());
+        present.objects().forEach(object -> keys.add(object.key()));
+        keys.removeIf(key -> Objects.equals(objects.get(key), present.object(key)));
+        return new Loaded(present.with(keys, objects::get, epoch), DECODED_FACTOR * stored[0]);
     }
 }

@@ -6,10 +6,10 @@ import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable catalog state in memory, in the role of PostgreSQL's relcache and syscache. All
@@ -22,6 +22,11 @@ public final class CatalogSnapshot implements CatalogView {
     /// The search path of a new session.
     static final List<Integer> DEFAULT_SEARCH_PATH =
             List.of(BuiltInObjects.PG_CATALOG, BuiltInObjects.PUBLIC);
+
+    /// The catalog of a new database.
+    static final CatalogSnapshot INITIAL =
+            new CatalogSnapshot(
+                    CatalogContents.INITIAL, 0, DEFAULT_SEARCH_PATH, BuiltInObjects.PUBLIC, null);
 
     private final CatalogContents contents;
     private final long epoch;
@@ -46,29 +51,33 @@ public final class CatalogSnapshot implements CatalogView {
 
     /// Returns a new database's catalog plus these objects.
     public static CatalogSnapshot of(Collection<? extends CatalogObject> objects, long epoch) {
-        var all = new HashMap<Key, CatalogObject>(BuiltInObjects.all());
+        var all = new HashMap<Key, CatalogObject>();
         objects.forEach(object -> all.put(object.key(), object));
-        return of(all, epoch);
+        return INITIAL.with(all.keySet(), all::get, epoch);
     }
 
-    /// @param objects all objects by key, the remaining built-in ones included
-    static CatalogSnapshot of(Map<Key, CatalogObject> objects, long epoch) {
+    /// Returns the catalog in which these keys have other objects, with the default search path.
+    ///
+    /// @param now returns the object under a key, or null if it is dropped
+    CatalogSnapshot with(
+            Collection<Key> keys, Function<Key, @Nullable CatalogObject> now, long nextEpoch) {
         return new CatalogSnapshot(
-                new CatalogContents(objects),
-                epoch,
+                contents.with(keys, now),
+                nextEpoch,
                 DEFAULT_SEARCH_PATH,
                 BuiltInObjects.PUBLIC,
                 null);
     }
 
-    /// Returns a catalog that is newer than its transaction's snapshot, whose catalog is `older`.
-    static CatalogSnapshot of(Map<Key, CatalogObject> objects, long epoch, CatalogSnapshot older) {
-        return new CatalogSnapshot(
-                new CatalogContents(objects),
-                epoch,
-                DEFAULT_SEARCH_PATH,
-                BuiltInObjects.PUBLIC,
-                older);
+    /// Returns this catalog for a transaction whose snapshot has the older catalog `seen`.
+    CatalogSnapshot over(CatalogSnapshot seen) {
+        return new CatalogSnapshot(contents, epoch, searchPath, creationNamespace, seen);
+    }
+
+    /// Returns the keys under which the catalogs have different objects. That is quick for two
+    /// states of one node's catalog.
+    List<Key> differences(CatalogSnapshot other) {
+        return contents.objects.differences(other.contents.objects);
     }
 
     @Override
@@ -83,13 +92,29 @@ public final class CatalogSnapshot implements CatalogView {
 
     /// Returns the settings of ALTER SYSTEM.
     public Map<String, String> system() {
-        return byKey().get(RoleSettings.SYSTEM_KEY) instanceof RoleSettings settings
+        return object(RoleSettings.SYSTEM_KEY) instanceof RoleSettings settings
                 ? settings.values()
                 : Map.of();
     }
 
-    Map<Key, CatalogObject> byKey() {
-        return contents.objects;
+    @Nullable CatalogObject object(Key key) {
+        return contents.objects.get(key);
+    }
+
+    @Override
+    public List<CatalogObject> mentioning(int oid) {
+        return CatalogContents.listed(contents.mentioning, oid, "");
+    }
+
+    @Override
+    public List<CatalogObject> objects(byte kind) {
+        return contents.objects.between(
+                CatalogKeys.object(kind), CatalogKeys.object((byte) (kind + 1)));
+    }
+
+    /// Returns whether a table or domain of the schema has a constraint of this name.
+    public boolean hasConstraint(int namespace, String name) {
+        return !CatalogContents.listed(contents.constraintNames, namespace, name).isEmpty();
     }
 
     @Override
@@ -104,7 +129,7 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Override
     public Collection<Relation> relations() {
-        return Collections.unmodifiableCollection(contents.relations.values());
+        return contents.relations.values();
     }
 
     @Override
@@ -119,7 +144,7 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Override
     public List<Relation> referencing(int table) {
-        return Collections.unmodifiableList(contents.referencing.getOrDefault(table, List.of()));
+        return CatalogContents.listed(contents.referencing, table, "");
     }
 
     @Override
@@ -139,7 +164,7 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Override
     public @Nullable UserType userType(int oid) {
-        return contents.userTypes.get(oid);
+        return (UserType) object(CatalogKeys.object(CatalogPrefix.TYPE, oid));
     }
 
     @Override
@@ -149,17 +174,17 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Override
     public List<Routine> routines(String name) {
-        return Collections.unmodifiableList(contents.routineNames.getOrDefault(name, List.of()));
+        return CatalogContents.listed(contents.routineNames, 0, name);
     }
 
     @Override
     public Collection<Routine> routines() {
-        return Collections.unmodifiableCollection(contents.routines.values());
+        return contents.routines.values();
     }
 
     @Override
     public List<EnumValue> labels(int enumType) {
-        var type = contents.userTypes.get(enumType);
+        var type = userType(enumType);
         return type == null ? List.of() : type.labels();
     }
 
@@ -186,7 +211,7 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Override
     public Collection<Namespace> namespaces() {
-        return Collections.unmodifiableCollection(contents.namespaces.values());
+        return contents.namespaces.values();
     }
 
     @Override
@@ -201,7 +226,7 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Override
     public Collection<Role> roles() {
-        return Collections.unmodifiableCollection(contents.roles.values());
+        return contents.roles.values();
     }
 
     @Override
@@ -234,7 +259,7 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Override
     public Collection<CatalogObject> objects() {
-        return Collections.unmodifiableCollection(contents.objects.values());
+        return contents.objects.values();
     }
 
     @Override

@@ -5,9 +5,11 @@ import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The catalog as one statement sees it: what was committed before its snapshot, plus its own
@@ -89,6 +91,50 @@ public interface CatalogView {
     /// Returns all [CatalogObject]s. The built-in relations, types and functions are not among
     /// them.
     Collection<CatalogObject> objects();
+
+    /// Returns the objects of one kind.
+    ///
+    /// @param kind a letter of [CatalogPrefix]
+    List<CatalogObject> objects(byte kind);
+
+    /// Returns the objects that have this oid, have a part with it, use it, or describe it, like an
+    /// index of `pg_depend`. DDL asks this instead of reading the whole catalog.
+    List<CatalogObject> mentioning(int oid);
+
+    /// Returns the relations among [#mentioning].
+    default List<Relation> relationsMentioning(int oid) {
+        return mentioning(oid).stream()
+                .filter(Relation.class::isInstance)
+                .map(Relation.class::cast)
+                .toList();
+    }
+
+    /// Returns the objects that use a type: directly, or through arrays, domains and row types.
+    default Collection<CatalogObject> usersOfType(int oid) {
+        var users = new TreeMap<Key, CatalogObject>();
+        var open = new ArrayDeque<>(List.of(oid));
+        while (!open.isEmpty()) {
+            for (var object : mentioning(open.remove())) {
+                if (users.put(object.key(), object) != null) {
+                    continue;
+                }
+                if (object instanceof UserType type) {
+                    open.addAll(List.of(type.oid(), type.array()));
+                } else if (object instanceof Relation relation) {
+                    open.addAll(List.of(relation.rowType(), relation.rowArrayType()));
+                }
+            }
+        }
+        return users.values();
+    }
+
+    /// Returns the relations among [#usersOfType].
+    default List<Relation> relationsUsingType(int oid) {
+        return usersOfType(oid).stream()
+                .filter(Relation.class::isInstance)
+                .map(Relation.class::cast)
+                .toList();
+    }
 
     /// Returns the schemas in which unqualified names are searched, in order, `pg_catalog`
     /// included.

@@ -2,17 +2,19 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Index;
+import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Builds the newest catalog for a transaction that reads rows from an older snapshot. Functions,
 /// types, views, roles and privileges are the newest, as in PostgreSQL. The descriptor of a changed
-/// table is adjusted to describe the snapshot's rows. Such a descriptor serves reads only: writes
-/// and DDL find its newer revision and fail with 40001.
-final class NewestCatalog {
+/// table is adjusted to describe the snapshot's rows. Unless [#isWritable] holds, such a descriptor
+/// serves reads only: writes and DDL find its newer revision and fail with 40001.
+public final class NewestCatalog {
 
     /// No table has this storage number. The snapshot may hold a part of the rows under a newer
     /// table's own number, since loads store rows before they commit.
@@ -20,10 +22,12 @@ final class NewestCatalog {
 
     private NewestCatalog() {}
 
-    static Map<Key, CatalogObject> over(CatalogSnapshot seen, CatalogSnapshot newest) {
-        var objects = new HashMap<>(newest.byKey());
-        for (var object : newest.byKey().values()) {
-            if (object instanceof Relation table && table.storage() != 0) {
+    /// Returns the descriptors that replace those of `newest`.
+    static Map<Key, @Nullable CatalogObject> adjustments(
+            CatalogSnapshot seen, CatalogSnapshot newest) {
+        var objects = new HashMap<Key, @Nullable CatalogObject>();
+        for (var key : newest.differences(seen)) {
+            if (newest.object(key) instanceof Relation table && table.storage() != 0) {
                 var old = seen.relation(table.oid());
                 if (table.sequence() == null && !table.equals(old)) {
                     objects.put(
@@ -32,6 +36,25 @@ final class NewestCatalog {
             }
         }
         return objects;
+    }
+
+    /// Returns whether a transaction that sees one version of a descriptor may write its table by
+    /// the adjusted newest version. So an index build or a validation does not fail writers with a
+    /// fixed snapshot.
+    public static boolean isWritable(byte[] key, StoredRow seen, StoredRow newest) {
+        return CatalogStore.decode(Key.wrap(key), seen) instanceof Relation old
+                && CatalogStore.decode(Key.wrap(key), newest) instanceof Relation table
+                // An unchanged descriptor is stored again when a foreign key begins to refer to it.
+                && old.version() != table.version()
+                && old.storage() != 0
+                && old.storage() == table.storage()
+                && old.columns().equals(table.columns())
+                && oids(old).equals(oids(table))
+                && old.triggers().equals(table.triggers());
+    }
+
+    private static List<Integer> oids(Relation table) {
+        return table.constraints().stream().map(Relation.Constraint::oid).toList();
     }
 
     private static Relation adjusted(Relation table, Relation old, CatalogSnapshot newest) {

@@ -3,9 +3,9 @@ package dev.mainstay.sql.catalog;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Recency;
+import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -31,13 +31,20 @@ public final class SessionCatalog {
     /// The keys that [#owner] has written, including writes that were rolled back since.
     private final Set<Key> touched = new HashSet<>();
 
+    /// The changes of [#owner] by their numbers.
+    private final Map<Long, CatalogChange> changes = new HashMap<>();
+
     private @Nullable Own own;
+
+    /// The last committed catalog that the session has used. Its snapshot may be older than the
+    /// catalogs that the node keeps.
+    private @Nullable CatalogSnapshot lastCommitted;
 
     /// Temporary tables that a commit drops (true) or truncates (false).
     private final Map<Integer, Boolean> onCommitActions = new TreeMap<>();
 
-    /// A snapshot with the own changes up to `change`, over the committed epoch `base`.
-    private record Own(long change, long base, CatalogSnapshot snapshot) {}
+    /// A snapshot with the own changes up to `change`, over the committed catalog `base`.
+    private record Own(CatalogChange change, CatalogSnapshot base, CatalogSnapshot snapshot) {}
 
     /// The last result of [#current], with the epochs of the catalogs it was built from.
     private record Merged(long seen, long newest, CatalogSnapshot snapshot) {}
@@ -51,18 +58,20 @@ public final class SessionCatalog {
     /// Returns the catalog for the transaction's current statement. Its search path is that of a
     /// new session; see [CatalogSnapshot#withSearchPath].
     public CatalogSnapshot snapshot(Transaction transaction) {
-        var committed = store.committed(transaction);
-        if (!transaction.equals(owner) || touched.isEmpty()) {
+        var committed = committed(transaction);
+        // Reading another transaction's epoch would put the key into the read set.
+        boolean hasChanges =
+                transaction.equals(owner)
+                        && transaction.tables().hasWritten(CatalogKeys.EPOCH.bytes());
+        var change = hasChanges ? change(transaction.get(CatalogKeys.EPOCH.bytes())) : null;
+        if (change == null) {
             return committed;
         }
-        var row = transaction.get(CatalogKeys.EPOCH.bytes());
-        if (row == null || row.revision() != 0) {
-            return committed;
-        }
-        long change = ByteBuffer.wrap(row.value()).getLong(row.offset());
         var known = own;
-        if (known == null || known.change != change || known.base != committed.epoch()) {
-            known = new Own(change, committed.epoch(), withOwn(transaction, committed));
+        if (known == null
+                || !known.change.equals(change)
+                || known.base.epoch() != committed.epoch()) {
+            known = new Own(change, committed, withOwn(transaction, change, committed));
             own = known;
         }
         return known.snapshot;
@@ -79,26 +88,23 @@ public final class SessionCatalog {
         if (epoch == null || epoch.revision() == seen.epoch()) {
             return seen;
         }
-        var committed = store.committed(transaction);
+        var committed = committed(transaction);
         var newest = newest(database, transaction.recency());
         if (newest.epoch() <= committed.epoch()) {
             return seen;
         }
         var known = merged;
         if (known == null || known.seen != seen.epoch() || known.newest != newest.epoch()) {
-            var objects = NewestCatalog.over(committed, newest);
+            var objects = NewestCatalog.adjustments(committed, newest);
             if (transaction.equals(owner)) {
                 for (var key : touched) {
                     if (transaction.tables().hasWritten(key.bytes())) {
-                        objects.compute(key, (_, _) -> seen.byKey().get(key));
+                        objects.put(key, seen.object(key));
                     }
                 }
             }
-            known =
-                    new Merged(
-                            seen.epoch(),
-                            newest.epoch(),
-                            CatalogSnapshot.of(objects, -CHANGES.incrementAndGet(), seen));
+            var both = newest.with(objects.keySet(), objects::get, -CHANGES.incrementAndGet());
+            known = new Merged(seen.epoch(), newest.epoch(), both.over(seen));
             merged = known;
         }
         return known.snapshot;
@@ -110,33 +116,43 @@ public final class SessionCatalog {
         try {
             reader.setRecency(recency);
             reader.beginStatement(false);
-            return store.committed(reader);
+            return store.committed(reader, null);
         } finally {
             database.rollback(reader);
         }
     }
 
-    private CatalogSnapshot withOwn(Transaction transaction, CatalogSnapshot committed) {
-        var objects = new HashMap<>(committed.byKey());
-        for (var key : touched) {
-            var row = transaction.get(key.bytes());
-            var object =
-                    row == null
-                            ? BuiltInObjects.all().get(key)
-                            : CatalogCodec.decode(key.bytes(), row.value(), row.offset());
-            if (object == null) {
-                objects.remove(key);
-            } else {
-                objects.put(key, object);
-            }
+    /// Returns the own change that wrote a version of the epoch key, or null.
+    private @Nullable CatalogChange change(@Nullable StoredRow epoch) {
+        return epoch == null || epoch.revision() != 0
+                ? null
+                : changes.get(CatalogChange.number(epoch));
+    }
+
+    /// Brings the last snapshot with own changes up to date.
+    private CatalogSnapshot withOwn(
+            Transaction transaction, CatalogChange change, CatalogSnapshot committed) {
+        var last = own;
+        var keys = change.keysSince(last == null ? null : last.change);
+        if (last != null) {
+            keys.addAll(committed.differences(last.base));
         }
         // No other snapshot has this epoch, not even one with the same changes over another base.
-        return CatalogSnapshot.of(objects, -CHANGES.incrementAndGet());
+        return (last == null ? committed : last.snapshot)
+                .with(
+                        keys,
+                        key ->
+                                transaction.tables().hasWritten(key.bytes())
+                                        ? CatalogStore.decode(key, transaction.get(key.bytes()))
+                                        : committed.object(key),
+                        -CHANGES.incrementAndGet());
     }
 
     /// Returns the catalog of the transaction's snapshot, without its own changes.
     CatalogSnapshot committed(Transaction transaction) {
-        return store.committed(transaction);
+        var committed = store.committed(transaction, lastCommitted);
+        lastCommitted = committed;
+        return committed;
     }
 
     boolean hasTouched(Transaction transaction, Key key) {
@@ -159,14 +175,18 @@ public final class SessionCatalog {
         return onCommitActions;
     }
 
-    /// Records a key that [CatalogEditor] writes, and returns the change's unique number.
-    long touch(Transaction transaction, Key key) {
+    /// Records a key that [CatalogEditor] writes, and returns the new value of the epoch key.
+    byte[] touch(Transaction transaction, Key key) {
         if (!transaction.equals(owner)) {
             owner = transaction;
             touched.clear();
+            changes.clear();
             own = null;
         }
         touched.add(key);
-        return CHANGES.incrementAndGet();
+        var previous = change(transaction.getNewest(CatalogKeys.EPOCH.bytes()));
+        var change = new CatalogChange(CHANGES.incrementAndGet(), key, previous);
+        changes.put(change.number, change);
+        return change.epochValue();
     }
 }

@@ -3,12 +3,42 @@ package dev.mainstay.sql.catalog;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The statistics that ANALYZE computed for a table. Values are stored as text.
 ///
 /// @param analyzed when, in microseconds since 2000-01-01 UTC
-public record TableStatistics(int relation, long rows, long analyzed, List<Column> columns)
+/// @param storage the storage number of the analyzed rows; 0 if it was not recorded
+/// @param autoAnalyzed when an automatic ANALYZE ran last, like `analyzed`; 0 if none did
+/// @param autoCount how many automatic runs there were
+public record TableStatistics(
+        int relation,
+        long rows,
+        long analyzed,
+        List<Column> columns,
+        int storage,
+        long autoAnalyzed,
+        long autoCount)
         implements CatalogObject {
+
+    public TableStatistics(int relation, long rows, long analyzed, List<Column> columns) {
+        this(relation, rows, analyzed, columns, 0, 0, 0);
+    }
+
+    /// Returns these statistics as the successor of `before`, for the rows under a storage number.
+    public TableStatistics after(
+            @Nullable TableStatistics before, int number, boolean isAutomatic) {
+        long last = before == null ? 0 : before.autoAnalyzed;
+        long count = before == null ? 0 : before.autoCount;
+        return new TableStatistics(
+                relation,
+                rows,
+                analyzed,
+                columns,
+                number,
+                isAutomatic ? analyzed : last,
+                isAutomatic ? count + 1 : count);
+    }
 
     /// The statistics of a column, as in `pg_statistic`.
     ///

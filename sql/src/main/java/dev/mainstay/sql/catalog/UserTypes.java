@@ -13,9 +13,11 @@ import dev.mainstay.sql.type.RecordCodec;
 import dev.mainstay.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,47 +32,112 @@ final class UserTypes {
     /// The object from which a type is built; with `isArray`, its array type.
     private record Source(Name name, CatalogObject object, boolean isArray) {}
 
-    private final Map<Integer, Source> sources = new HashMap<>();
-    private final Map<Name, Integer> names = new HashMap<>();
+    /// A type that a user has named, and its array type or 0.
+    private record Named(Name name, int oid, int array, CatalogObject object) {}
+
+    /// By the oid of the type and by that of its array type. These three maps are written only
+    /// while [CatalogContents#with] builds the state.
+    private PersistentMap<Integer, Named> byOid = new PersistentMap<>();
+
+    private PersistentMap<Name, Named> byName = new PersistentMap<>();
+
+    /// The types whose names may be in the way of an array type's name, or be cut off in one.
+    private PersistentMap<Name, Named> irregular = new PersistentMap<>();
+
+    /// The array types whose names are not simply an underscore and their element's name.
+    private record ArrayNames(Map<Integer, Name> names, Map<Name, Integer> oids) {}
+
+    /// Volatile: computed by the first session that needs it.
+    private volatile @Nullable ArrayNames arrayNames;
+
     private final Map<Integer, PgType> made = new ConcurrentHashMap<>();
 
-    UserTypes(Collection<CatalogObject> objects) {
-        for (var object : objects) {
-            if (object instanceof UserType type) {
-                add(type.oid(), new Name(type.namespace(), type.name()), object);
-            } else if (object instanceof Relation relation && relation.rowType() != 0) {
-                add(relation.rowType(), new Name(relation.namespace(), relation.name()), object);
-            }
+    UserTypes() {}
+
+    UserTypes(UserTypes base) {
+        byOid = base.byOid;
+        byName = base.byName;
+        irregular = base.irregular;
+    }
+
+    /// Adds the types of an object, or removes them.
+    void index(CatalogObject object, boolean isAdded) {
+        var named =
+                switch (object) {
+                    case UserType t ->
+                            new Named(new Name(t.namespace(), t.name()), t.oid(), t.array(), t);
+                    case Relation r when r.rowType() != 0 ->
+                            new Named(
+                                    new Name(r.namespace(), r.name()),
+                                    r.rowType(),
+                                    r.rowArrayType(),
+                                    r);
+                    default -> null;
+                };
+        if (named == null) {
+            return;
         }
-        // Array types are named last, so that they yield to explicitly named types.
-        for (var object : objects) {
-            if (object instanceof UserType type) {
-                addArray(type.array(), new Name(type.namespace(), type.name()), object);
-            } else if (object instanceof Relation relation && relation.rowArrayType() != 0) {
-                addArray(
-                        relation.rowArrayType(),
-                        new Name(relation.namespace(), relation.name()),
-                        object);
-            }
+        var value = isAdded ? named : null;
+        byOid = byOid.with(named.oid, value);
+        if (named.array != 0) {
+            byOid = byOid.with(named.array, value);
+        }
+        byName = byName.with(named.name, value);
+        if (named.name.name().startsWith("_") || named.name.name().length() >= NAME_MAX - 1) {
+            irregular = irregular.with(named.name, value);
         }
     }
 
-    private void add(int oid, Name name, CatalogObject object) {
-        sources.put(oid, new Source(name, object, false));
-        names.put(name, oid);
+    /// Names the array types that compete for names. They yield to explicitly named types, and to
+    /// older array types.
+    private ArrayNames arrayNames() {
+        var known = arrayNames;
+        if (known != null) {
+            return known;
+        }
+        var competing = new TreeMap<Integer, Named>();
+        for (var named : irregular.values()) {
+            competing.put(named.array, named);
+            var displaced = element(named.name);
+            if (displaced != null) {
+                competing.put(displaced.array, displaced);
+            }
+        }
+        competing.remove(0);
+        known = new ArrayNames(new HashMap<>(), new HashMap<>());
+        for (var named : competing.values()) {
+            var name = arrayName(named.name);
+            for (int i = 0;
+                    i < NAME_MAX && (byName.get(name) != null || known.oids.containsKey(name));
+                    i++) {
+                name = arrayName(name);
+            }
+            known.names.put(named.array, name);
+            known.oids.put(name, named.array);
+        }
+        arrayNames = known;
+        return known;
     }
 
-    private void addArray(int oid, Name element, CatalogObject object) {
-        var name = element;
-        do {
-            var text = "_" + name.name();
-            name =
-                    new Name(
-                            element.namespace(),
-                            text.substring(0, Math.min(NAME_MAX, text.length())));
-        } while (names.containsKey(name));
-        sources.put(oid, new Source(name, object, true));
-        names.put(name, oid);
+    private static Name arrayName(Name element) {
+        var text = "_" + element.name();
+        return new Name(element.namespace(), text.substring(0, Math.min(NAME_MAX, text.length())));
+    }
+
+    /// Returns the type whose array type would usually have this name, or null.
+    private @Nullable Named element(Name array) {
+        return array.name().startsWith("_")
+                ? byName.get(new Name(array.namespace(), array.name().substring(1)))
+                : null;
+    }
+
+    private Source source(int oid, Named named) {
+        return oid == named.oid
+                ? new Source(named.name, named.object, false)
+                : new Source(
+                        arrayNames().names.getOrDefault(oid, arrayName(named.name)),
+                        named.object,
+                        true);
     }
 
     private static Map<Name, PgType> builtIn() {
@@ -80,13 +147,13 @@ final class UserTypes {
     }
 
     @Nullable PgType of(int oid) {
-        var type = made.get(oid);
+        var type = oid >= 0 && oid < CatalogKeys.FIRST_OID ? Types.of(oid) : made.get(oid);
         if (type == null) {
-            var source = sources.get(oid);
-            if (source == null) {
+            var named = byOid.get(oid);
+            if (named == null) {
                 return Types.of(oid);
             }
-            type = make(oid, source);
+            type = make(oid, source(oid, named));
             made.put(oid, type);
         }
         return type;
@@ -94,15 +161,31 @@ final class UserTypes {
 
     @Nullable PgType of(int namespace, String name) {
         var key = new Name(namespace, name);
-        var oid = names.get(key);
-        return oid == null ? BUILT_IN.get(key) : of(oid);
+        var named = byName.get(key);
+        if (named != null) {
+            return of(named.oid);
+        }
+        var array = name.startsWith("_") ? arrayNames().oids.get(key) : null;
+        if (array != null) {
+            return of(array);
+        }
+        var element = element(key);
+        return element != null
+                        && element.array != 0
+                        && !arrayNames().names.containsKey(element.array)
+                ? of(element.array)
+                : BUILT_IN.get(key);
     }
 
     Collection<PgType> all() {
         var all = new ArrayList<>(Types.all());
-        for (int oid : sources.keySet()) {
-            all.add(get(oid));
+        for (var named : byName.values()) {
+            all.add(get(named.oid));
+            if (named.array != 0) {
+                all.add(get(named.array));
+            }
         }
+        all.subList(Types.all().size(), all.size()).sort(Comparator.comparingInt(PgType::oid));
         return List.copyOf(all);
     }
 

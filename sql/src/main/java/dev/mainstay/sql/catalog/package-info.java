@@ -6,11 +6,12 @@
 /// Start at [CatalogView] for reading, [CatalogEditor] for writing, and [Relation].
 ///
 /// - Descriptors: [CatalogObject], [Relation], [Routine], [UserType], [Extension], [Comment],
-///   [TableStatistics], [ObjectAddress].
+///   [TableStatistics], [ObjectAddress], [DerivedOids].
 /// - Roles and privileges: [Grants], [DefaultGrants], [RoleMembership], [RoleSettings],
 ///   [Privileges], [StoredRoles].
 /// - Snapshots: [CatalogStore], [SessionCatalog], [CatalogSnapshot], [CatalogContents],
-///   [UserTypes], [NewestCatalog], [CatalogHistory], [CatalogChangedException].
+///   [UserTypes], [NewestCatalog], [CatalogHistory], [CatalogChangedException], [CatalogChange],
+///   [PersistentMap], [MentionedOids].
 /// - Disk format: [CatalogKeys], [NameKeys], [CatalogCodec], [RelationCodec], [RoutineCodec],
 ///   [CatalogFieldWriter], [CatalogFieldReader], [KeyVersions].
 /// - Built in: [BuiltInObjects], [SystemRelations], [SystemViews], [ClusterRelations], [EtcdTable].

@@ -66,18 +66,19 @@ final class AddColumn {
             table.needsRewrite = true;
             return;
         }
-        if (text == null) {
-            var domain = ddl.view().userType(column.type());
-            if (domain != null && hasDefaultOrConstraints(domain)) {
-                table.needsRewrite = true;
-                table.values.put(column.number(), value(domain));
-            } else {
-                fillWithNull(column);
-            }
-            return;
-        }
         if (column.isGenerated()) {
             table.needsRewrite = true;
+            return;
+        }
+        var domain = ddl.view().userType(column.type());
+        if (text == null && domain != null && hasConstraints(domain)) {
+            table.needsRewrite = true;
+            table.values.put(column.number(), value(domain));
+            return;
+        }
+        text = text == null && domain != null ? domain.defaultText() : text;
+        if (text == null) {
+            fillWithNull(column);
             return;
         }
         var value =
@@ -118,10 +119,9 @@ final class AddColumn {
         }
     }
 
-    private boolean hasDefaultOrConstraints(UserType type) {
+    private boolean hasConstraints(UserType type) {
         return type.kind() == TypeKind.DOMAIN
                 && (type.isNotNull()
-                        || type.defaultText() != null
                         || !type.checks().isEmpty()
                         || ddl.view().userType(type.base()) != null);
     }

@@ -17,7 +17,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.ObjectDependencies;
-import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +64,7 @@ final class AlterColumnType {
         changeDefault(column, changed);
         changed.missing = null;
         table.draft.columns.set(column.number() - 1, changed.build());
-        if (!needsNoRewrite(column, changed, value)) {
+        if (!new TypeWidening(column, isUtc(column)).keepsValues(value)) {
             table.values.put(column.number(), value);
             table.needsRewrite = true;
         } else {
@@ -80,7 +79,7 @@ final class AlterColumnType {
 
     private void checkUnused(Column column) {
         var node = ObjectDependencies.relation(table.draft.oid, column.number());
-        for (var edge : ObjectDependencies.of(ddl.view())) {
+        for (var edge : ObjectDependencies.around(table.draft.oid, ddl.view())) {
             if (!edge.on().equals(node)) {
                 continue;
             }
@@ -179,27 +178,16 @@ final class AlterColumnType {
         }
     }
 
-    /// Returns whether the stored values need no rewrite, which holds for strings whose length
-    /// limit does not shrink.
-    private static boolean needsNoRewrite(Column column, ColumnDraft changed, Expr value) {
-        boolean areStrings = isString(column.type()) && isString(changed.type);
-        boolean isWider =
-                changed.typmod < 0 || (column.typmod() >= 0 && column.typmod() <= changed.typmod);
-        return areStrings && isWider && isOwnValue(value, column);
-    }
-
-    private static boolean isOwnValue(Expr value, Column column) {
-        return switch (value) {
-            case Expr.Var variable -> variable.attribute() == column.number();
-            case Expr.Relabel relabel -> isOwnValue(relabel.argument(), column);
-            case Expr.FunctionCall call when call.form() == Expr.Form.IMPLICIT_CAST ->
-                    isOwnValue(call.arguments().getFirst(), column);
-            default -> false;
-        };
-    }
-
-    private static boolean isString(int type) {
-        return type == Oids.TEXT || type == Oids.VARCHAR;
+    /// Returns whether a timestamp column can gain or lose its time zone without a rewrite. The
+    /// value for older rows is text, and index expressions may give other results.
+    private boolean isUtc(Column column) {
+        var zone = String.valueOf(ddl.context.env().setting("TimeZone"));
+        return List.of("UTC", "Etc/UTC", "GMT").contains(zone)
+                && column.missing() == null
+                && table.draft.references.stream()
+                        .noneMatch(used ->
+                                used.column() == column.number()
+                                        && table.before.index(used.dependent()) != null);
     }
 
     /// Analyzes the indexes and checks over the column again, for its new type.

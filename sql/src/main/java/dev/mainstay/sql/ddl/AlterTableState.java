@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableElement.Constraint;
@@ -226,7 +227,7 @@ final class AlterTableState {
     }
 
     void check(Relation.Constraint constraint) {
-        if (constraint.isValidated()) {
+        if (constraint.isValidated() && !isOverNulls(constraint)) {
             unchecked.add(constraint);
         }
     }
@@ -325,8 +326,60 @@ final class AlterTableState {
     }
 
     private void checkNotNull(Relation table) {
-        if (!notNull.isEmpty() && before.storage() != 0) {
+        if (before.storage() == 0 || notNull.isEmpty()) {
+            return;
+        }
+        // A valid CHECK proves what would otherwise take a scan.
+        for (var check : table.constraints()) {
+            var text = check.expression();
+            if (text != null
+                    && check.isValidated()
+                    && unchecked.stream().noneMatch(c -> c.oid() == check.oid())) {
+                var condition =
+                        new StoredSqlWriter(ddl)
+                                .reanalyze(text, table, DdlExpressionKind.CHECK)
+                                .expression();
+                notNull.removeIf(column -> excludesNull(condition, column));
+            }
+        }
+        if (!notNull.isEmpty()) {
             ddl.rewrite().checkNotNull(ddl.rewriteContext(), table, notNull);
         }
+    }
+
+    /// Returns whether a condition is false for every row in which the column is null.
+    private static boolean excludesNull(Expr condition, int column) {
+        return switch (condition) {
+            case Expr.NullTest test -> test.isNot() && isColumn(test, column);
+            case Expr.Bool bool ->
+                    switch (bool.kind()) {
+                        case AND ->
+                                bool.arguments().stream()
+                                        .anyMatch(part -> excludesNull(part, column));
+                        case OR ->
+                                bool.arguments().stream()
+                                        .allMatch(part -> excludesNull(part, column));
+                        case NOT ->
+                                bool.arguments().getFirst() instanceof Expr.NullTest test
+                                        && !test.isNot()
+                                        && isColumn(test, column);
+                    };
+            default -> false;
+        };
+    }
+
+    private static boolean isColumn(Expr.NullTest test, int column) {
+        return test.argument() instanceof Expr.Var variable && variable.attribute() == column;
+    }
+
+    /// Returns whether a foreign key is over new columns that are null in all rows.
+    private boolean isOverNulls(Relation.Constraint constraint) {
+        return constraint.foreign() != null
+                && constraint.columns().stream()
+                        .allMatch(number ->
+                                number > before.columns().size()
+                                        && !values.containsKey(number)
+                                        && draft.columns.get(number - 1).defaultText() == null
+                                        && draft.columns.get(number - 1).missing() == null);
     }
 }

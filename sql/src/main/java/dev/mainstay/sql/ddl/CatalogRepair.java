@@ -156,7 +156,7 @@ public final class CatalogRepair {
         var name = "lost_schema_" + Integer.toUnsignedString(missing.object());
         editor.put(new Namespace(missing.object(), name, BuiltInObjects.SUPERUSER));
         report.add("a dropped schema still had objects, and is back as " + name);
-        for (var object : List.copyOf(editor.objects())) {
+        for (var object : List.copyOf(editor.view().objects())) {
             if (!(object instanceof Relation relation)) {
                 continue;
             }

@@ -308,7 +308,7 @@ final class DomainDdl {
     private void checkUnused(UserType domain, String what) {
         CatalogView catalog = ddl.view();
         var users = new RowTypeUsers(ddl, domain.oid());
-        for (var relation : catalog.relations()) {
+        for (var relation : catalog.relationsUsingType(domain.oid())) {
             for (var column : relation.columns()) {
                 if (relation.storage() != 0 && users.isUsedBy(column)) {
                     throw SqlException.unsupported(

@@ -25,7 +25,7 @@ final class DropPlan {
     private static final int REPORTED_MAX = 100;
 
     private final Map<Integer, List<Edge>> byObject = new HashMap<>();
-    private final Map<ObjectAddress, Edge> owners = new HashMap<>();
+    private final CatalogView catalog;
     private final ObjectDescriptions descriptions;
 
     /// The objects to drop in PostgreSQL's order, each with the dependency that led to it; null for
@@ -36,12 +36,22 @@ final class DropPlan {
 
     DropPlan(CatalogView catalog) {
         descriptions = new ObjectDescriptions(catalog);
-        for (var edge : ObjectDependencies.of(catalog)) {
-            byObject.computeIfAbsent(edge.on().object(), _ -> new ArrayList<>()).add(edge);
-            if (edge.type() == DependencyType.INTERNAL) {
-                owners.put(edge.dependent(), edge);
-            }
-        }
+        this.catalog = catalog;
+    }
+
+    /// Returns the dependencies from and to an object and its columns.
+    private List<Edge> edges(ObjectAddress node) {
+        return byObject.computeIfAbsent(
+                node.object(), oid -> ObjectDependencies.around(oid, catalog));
+    }
+
+    /// Returns the dependency by which an object is an internal part of another, or null.
+    private @Nullable Edge owner(ObjectAddress node) {
+        return edges(node).stream()
+                .filter(edge ->
+                        edge.type() == DependencyType.INTERNAL && edge.dependent().equals(node))
+                .findFirst()
+                .orElse(null);
     }
 
     /// Returns the targets and everything that is dropped with them, dependents first.
@@ -93,7 +103,7 @@ final class DropPlan {
 
     /// Refuses to drop an internal part of another object by itself.
     private void checkIsWhole(ObjectAddress target) {
-        var owner = owners.get(target);
+        var owner = owner(target);
         if (owner != null && !targets.contains(owner.on())) {
             var whole = descriptions.of(owner.on());
             throw new SqlException(
@@ -118,9 +128,10 @@ final class DropPlan {
         // Marks the node against cycles. It is moved behind its dependents below.
         found.put(node, by);
         var edges = new ArrayList<Edge>();
-        for (var edge : byObject.getOrDefault(node.object(), List.of())) {
+        for (var edge : edges(node)) {
             boolean isMeant =
-                    edge.on().catalog() == node.catalog()
+                    edge.on().object() == node.object()
+                            && edge.on().catalog() == node.catalog()
                             && (node.column() == 0 || edge.on().column() == node.column());
             if (isMeant) {
                 edges.add(edge);
@@ -141,7 +152,7 @@ final class DropPlan {
     /// dropped.
     private void follow(Edge edge, ObjectAddress by) {
         var dependent = edge.dependent();
-        var owner = owners.get(dependent);
+        var owner = owner(dependent);
         if (owner != null && !owner.equals(edge) && !isBeingDropped(owner.on())) {
             visit(owner.on(), new Edge(owner.on(), by, edge.type()));
         } else {

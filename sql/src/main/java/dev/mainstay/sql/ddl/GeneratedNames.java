@@ -1,7 +1,5 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.UserType;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashSet;
@@ -80,19 +78,7 @@ final class GeneratedNames {
     }
 
     private boolean hasConstraint(int namespace, String name) {
-        for (var object : ddl.view().objects()) {
-            if (object instanceof Relation relation
-                    && relation.namespace() == namespace
-                    && relation.constraint(name) != null) {
-                return true;
-            }
-            if (object instanceof UserType type
-                    && type.namespace() == namespace
-                    && type.checks().stream().anyMatch(check -> check.name().equals(name))) {
-                return true;
-            }
-        }
-        return false;
+        return ddl.view().hasConstraint(namespace, name);
     }
 
     /// Returns `first_second_label`, truncated to the limit for names. The longer part is shortened

@@ -1,10 +1,13 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -23,7 +26,7 @@ final class MissingValues {
     MissingValues(DdlStatement ddl, int type) {
         this.ddl = ddl;
         var users = new RowTypeUsers(ddl, type);
-        for (var table : ddl.view().relations()) {
+        for (var table : ddl.view().relationsUsingType(type)) {
             for (var column : table.columns()) {
                 var text = column.missing();
                 if (text != null && users.isUsedBy(column)) {
@@ -39,8 +42,11 @@ final class MissingValues {
     /// value. A concurrent rename of a label then conflicts with this transaction, whichever
     /// commits first.
     static void touchEnums(DdlStatement ddl, Column column) {
+        if (Integer.compareUnsigned(column.type(), CatalogKeys.FIRST_OID) < 0) {
+            return;
+        }
         var enums = new TreeMap<Integer, UserType>();
-        for (var object : ddl.editor.objects()) {
+        for (var object : ddl.view().objects(CatalogPrefix.TYPE)) {
             if (object instanceof UserType type
                     && type.kind() == TypeKind.ENUM
                     && new RowTypeUsers(ddl, type.oid()).isUsedBy(column)) {
@@ -69,6 +75,8 @@ final class MissingValues {
                             changed.missing = text;
                             return changed;
                         });
+                // The value keeps its meaning, so readers and writers need not wait.
+                ddl.locks.lock(table, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
                 ddl.put(draft.build());
             }
         }

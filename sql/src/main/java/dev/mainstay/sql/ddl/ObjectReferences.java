@@ -21,6 +21,7 @@ import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.kind.DependencyType;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.system.ObjectDependencies;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -184,7 +185,7 @@ final class ObjectReferences {
             return catalog.namespace(oid);
         }
         if (kind == BuiltInObjects.CLASS_PROCEDURE && Extensions.of(oid) != null) {
-            return catalog.objects().stream()
+            return catalog.objects(CatalogPrefix.EXTENSION).stream()
                     .filter(o ->
                             o instanceof Extension e && Extensions.functions(e.oid()).contains(oid))
                     .findFirst()
@@ -218,7 +219,7 @@ final class ObjectReferences {
     }
 
     private @Nullable Relation tableOfRule(int oid) {
-        for (var relation : catalog.relations()) {
+        for (var relation : catalog.relationsMentioning(oid)) {
             if (relation.constraints().stream().anyMatch(constraint -> constraint.oid() == oid)
                     || relation.triggers().stream().anyMatch(trigger -> trigger.oid() == oid)) {
                 return relation;

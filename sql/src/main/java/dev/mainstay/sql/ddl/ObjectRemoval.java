@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Extension;
@@ -16,8 +17,10 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,12 +60,13 @@ final class ObjectRemoval {
         plan.report(targets, behavior, this::send);
         checkUnused.run();
         var views = viewsOfNarrowedTables(targets, nodes);
+        var gone = Set.copyOf(nodes);
         for (var node : nodes) {
             var whole = relationOf(node);
             boolean isPart =
                     whole != null
                             && whole.oid() != node.object()
-                            && nodes.contains(ObjectDependencies.relation(whole.oid(), 0));
+                            && gone.contains(ObjectDependencies.relation(whole.oid(), 0));
             if (!isPart && node.catalog() != BuiltInObjects.CLASS_TYPE) {
                 drop(node);
             }
@@ -130,9 +134,11 @@ final class ObjectRemoval {
         var changing = List.copyOf(tables.values());
         var gone = Set.copyOf(nodes);
         var parents = new ArrayList<Relation>();
-        for (var relation : ddl.view().relations()) {
-            if (rules(relation).anyMatch(gone::contains)) {
-                tables.put(relation.oid(), relation);
+        for (var node : nodes) {
+            for (var relation : ddl.view().relationsMentioning(node.object())) {
+                if (rules(relation).anyMatch(node::equals)) {
+                    tables.put(relation.oid(), relation);
+                }
             }
         }
         for (var relation : List.copyOf(tables.values())) {
@@ -164,7 +170,7 @@ final class ObjectRemoval {
         }
         tables.values().forEach(relation -> ddl.lock(relation, mode));
         return () -> {
-            changing.forEach(relation -> ddl.checkUnused(relation, command(relation, nodes)));
+            changing.forEach(relation -> ddl.checkUnused(relation, command(relation, gone)));
             parents.forEach(parent -> ddl.checkUnused(parent, "ALTER TABLE"));
         };
     }
@@ -185,7 +191,7 @@ final class ObjectRemoval {
         return Stream.concat(constraints, Stream.concat(triggers, defaults));
     }
 
-    private static String command(Relation table, List<ObjectAddress> nodes) {
+    private static String command(Relation table, Set<ObjectAddress> nodes) {
         if (nodes.contains(ObjectDependencies.relation(table.oid(), 0))) {
             return "DROP TABLE";
         }
@@ -226,7 +232,7 @@ final class ObjectRemoval {
                 }
             }
             case BuiltInObjects.CLASS_EXTENSION -> {
-                for (var object : List.copyOf(ddl.view().objects())) {
+                for (var object : ddl.view().objects(CatalogPrefix.EXTENSION)) {
                     if (object instanceof Extension extension && extension.oid() == node.object()) {
                         ddl.drop(extension);
                     }
@@ -253,6 +259,10 @@ final class ObjectRemoval {
         }
         changed.remove(oid);
         ddl.drop(relation);
+        if (relation.storage() != 0 && relation.sequence() == null) {
+            // An automatic ANALYZE may store statistics until this transaction commits.
+            ddl.drop(new TableStatistics(oid, 0, 0, List.of()));
+        }
         if (relation.storage() != 0) {
             ddl.rewrite().discard(ddl.rewriteContext(), relation.storage());
         }
@@ -286,7 +296,7 @@ final class ObjectRemoval {
     }
 
     private void trigger(int oid) {
-        for (var relation : ddl.view().relations()) {
+        for (var relation : ddl.view().relationsMentioning(oid)) {
             if (relation.triggers().stream().anyMatch(trigger -> trigger.oid() == oid)) {
                 var draft = draft(relation);
                 if (draft != null) {
@@ -318,7 +328,7 @@ final class ObjectRemoval {
     }
 
     private void columnDefault(int oid) {
-        for (var relation : ddl.view().relations()) {
+        for (var relation : ddl.view().relationsMentioning(oid)) {
             for (var column : relation.columns()) {
                 if (column.defaultText() != null
                         && ObjectDependencies.columnDefault(relation, column.number()).object()
@@ -342,7 +352,7 @@ final class ObjectRemoval {
     }
 
     private void constraint(int oid) {
-        for (var object : List.copyOf(ddl.view().objects())) {
+        for (var object : ddl.view().mentioning(oid)) {
             if (object instanceof Relation relation
                     && relation.constraints().stream().anyMatch(c -> c.oid() == oid)) {
                 var draft = draft(relation);
@@ -362,10 +372,12 @@ final class ObjectRemoval {
         }
     }
 
-    /// Drops the comments, grants and statistics of the dropped objects.
+    /// Drops the comments and grants of the dropped objects.
     private void dropAttachments(List<ObjectAddress> nodes) {
         var gone = Set.copyOf(nodes);
-        for (var object : List.copyOf(ddl.view().objects())) {
+        var attached = new LinkedHashSet<CatalogObject>();
+        nodes.forEach(node -> attached.addAll(ddl.view().mentioning(node.object())));
+        for (var object : attached) {
             var about =
                     switch (object) {
                         case Comment c -> new ObjectAddress(c.catalog(), c.object(), c.column());
@@ -373,8 +385,7 @@ final class ObjectRemoval {
                         // Defaults for all schemas have schema 0, which is never dropped.
                         case DefaultGrants d ->
                                 new ObjectAddress(BuiltInObjects.CLASS_NAMESPACE, d.namespace(), 0);
-                        case TableStatistics s ->
-                                new ObjectAddress(BuiltInObjects.CLASS_RELATION, s.relation(), 0);
+
                         default -> null;
                     };
             if (about != null

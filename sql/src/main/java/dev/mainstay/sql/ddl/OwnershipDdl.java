@@ -167,7 +167,7 @@ final class OwnershipDdl {
         var draft = new RelationDraft(relation);
         draft.owner = owner;
         ddl.put(draft.build());
-        for (var other : List.copyOf(ddl.view().relations())) {
+        for (var other : ddl.view().relationsMentioning(relation.oid())) {
             var sequence = other.sequence();
             if (sequence != null && sequence.ownerTable() == relation.oid()) {
                 change(other, owner);

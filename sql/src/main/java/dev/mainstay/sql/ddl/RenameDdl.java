@@ -17,7 +17,6 @@ import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// ALTER … RENAME and SET SCHEMA. Stored SQL that names the object is rewritten.
@@ -402,7 +401,7 @@ final class RenameDdl {
         }
         var texts = new StoredSqlRewrite(ddl, 0);
         moveOne(relation, namespace);
-        for (var other : List.copyOf(ddl.view().relations())) {
+        for (var other : ddl.view().relationsMentioning(relation.oid())) {
             var owned = other.sequence();
             if (owned != null && owned.ownerTable() == relation.oid()) {
                 moveOne(other, namespace);

@@ -24,7 +24,7 @@ final class RowTypeUsers {
         if (rowType == 0) {
             return;
         }
-        for (var other : ddl.view().relations()) {
+        for (var other : ddl.view().relationsUsingType(rowType)) {
             if (other.storage() == 0 || other.sequence() != null) {
                 continue;
             }

@@ -222,7 +222,7 @@ final class SequenceDdl {
 
     /// Returns the sequence that a column owns, or null.
     @Nullable Relation of(int table, int column) {
-        for (var relation : ddl.view().relations()) {
+        for (var relation : ddl.view().relationsMentioning(table)) {
             var sequence = relation.sequence();
             if (sequence != null
                     && sequence.ownerTable() == table

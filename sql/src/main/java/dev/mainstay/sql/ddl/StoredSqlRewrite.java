@@ -3,11 +3,13 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.kind.TypeKind;
@@ -15,9 +17,12 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// Keeps stored SQL valid across a rename. The constructor analyzes it with the old names, and
 /// [#finish] writes it with the new ones.
@@ -46,7 +51,8 @@ final class StoredSqlRewrite {
     private StoredSqlRewrite(DdlStatement ddl, int renamed, boolean isOfViews) {
         this.ddl = ddl;
         this.before = ddl.view();
-        for (var object : ddl.view().objects()) {
+        var candidates = renamed == 0 ? before.objects() : mentioning(renamed);
+        for (var object : candidates) {
             if (object instanceof UserType type
                     && type.kind() == TypeKind.DOMAIN
                     && (renamed == 0
@@ -56,15 +62,19 @@ final class StoredSqlRewrite {
                 domains.add(new DomainTextRewrite(type, analyzer()));
             }
         }
-        for (var routine : ddl.view().routines()) {
-            if (RoutineTextRewrite.concerns(routine)
+        for (var object : candidates) {
+            if (object instanceof Routine routine
+                    && RoutineTextRewrite.concerns(routine)
                     && (!isOfViews
                             || namesRelation(routine.references(), renamed)
                             || namesRowType(routine.references(), renamed))) {
                 routines.add(new RoutineTextRewrite(ddl, routine));
             }
         }
-        for (var relation : ddl.view().relations()) {
+        for (var object : candidates) {
+            if (!(object instanceof Relation relation)) {
+                continue;
+            }
             boolean isConcerned =
                     renamed == 0
                             ? !relation.references().isEmpty()
@@ -76,6 +86,15 @@ final class StoredSqlRewrite {
                 texts.put(relation.oid(), read(relation));
             }
         }
+    }
+
+    /// Returns the objects that may name a relation or its row type.
+    private Collection<CatalogObject> mentioning(int oid) {
+        var relation = Objects.requireNonNull(before.relation(oid));
+        var found = new LinkedHashSet<>(before.mentioning(oid));
+        found.addAll(before.mentioning(relation.rowType()));
+        found.addAll(before.mentioning(relation.rowArrayType()));
+        return found;
     }
 
     private static boolean namesRelation(List<Relation.Reference> references, int oid) {

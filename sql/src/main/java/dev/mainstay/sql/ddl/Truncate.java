@@ -104,7 +104,7 @@ final class Truncate {
     }
 
     private void restart(Relation table) {
-        for (var relation : List.copyOf(ddl.view().relations())) {
+        for (var relation : ddl.view().relationsMentioning(table.oid())) {
             var sequence = relation.sequence();
             if (sequence != null && sequence.ownerTable() == table.oid()) {
                 ddl.permissions().checkOwner(new DdlStatement.Resolved(relation, null));

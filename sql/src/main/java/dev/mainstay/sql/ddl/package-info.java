@@ -14,7 +14,7 @@
 /// - Tables: [CreateTable], [ColumnDdl], [ColumnTypes], [LikeClause], [Truncate], [TableRebuild],
 ///   [TemporaryObjects], [OnCommitActions].
 /// - ALTER TABLE: [AlterTable], [AlterTableState], [AlterTablePasses], [AddColumn],
-///   [AlterColumnType], [ColumnActions], [InapplicableActions], [RowTypeUsers].
+///   [AlterColumnType], [TypeWidening], [ColumnActions], [InapplicableActions], [RowTypeUsers].
 /// - Constraints and indexes: [KeyConstraintDdl], [KeyFromIndex], [CheckConstraintDdl],
 ///   [ForeignKeyDdl], [CreateIndex], [AlterIndex], [Reindex], [OperatorClasses],
 ///   [ConcurrentIndexes], [IndexPhases].

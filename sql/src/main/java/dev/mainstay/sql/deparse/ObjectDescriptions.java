@@ -69,7 +69,7 @@ public final class ObjectDescriptions {
     }
 
     private String constraint(int oid) {
-        for (var object : catalog.objects()) {
+        for (var object : catalog.mentioning(oid)) {
             if (object instanceof Relation relation) {
                 for (var constraint : relation.constraints()) {
                     if (constraint.oid() == oid) {
@@ -91,7 +91,7 @@ public final class ObjectDescriptions {
     }
 
     private String trigger(int oid) {
-        for (var relation : catalog.relations()) {
+        for (var relation : catalog.relationsMentioning(oid)) {
             for (var trigger : relation.triggers()) {
                 if (trigger.oid() == oid) {
                     return "trigger " + trigger.name() + " on " + relation(relation.oid());
@@ -102,7 +102,7 @@ public final class ObjectDescriptions {
     }
 
     private String columnDefault(int oid) {
-        for (var relation : catalog.relations()) {
+        for (var relation : catalog.relationsMentioning(oid)) {
             for (var column : relation.columns()) {
                 if (ObjectDependencies.columnDefault(relation, column.number()).object() == oid) {
                     return "default value for " + column(relation.oid(), column.number());
@@ -113,7 +113,7 @@ public final class ObjectDescriptions {
     }
 
     private String rule(int oid) {
-        for (var relation : catalog.relations()) {
+        for (var relation : catalog.relationsMentioning(oid)) {
             if (ObjectDependencies.rule(relation).object() == oid) {
                 return "rule _RETURN on " + relation(relation.oid());
             }
@@ -122,7 +122,7 @@ public final class ObjectDescriptions {
     }
 
     private String extension(int oid) {
-        for (var object : catalog.objects()) {
+        for (var object : catalog.mentioning(oid)) {
             if (object instanceof Extension extension && extension.oid() == oid) {
                 return extension.name();
             }

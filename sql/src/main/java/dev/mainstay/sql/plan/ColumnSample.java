@@ -16,7 +16,7 @@ final class ColumnSample {
     private static final int TARGET = 100;
 
     /// Longer values are counted, but neither compared nor stored.
-    private static final int WIDEST = 1024;
+    static final int WIDEST = 1024;
 
     /// A value counts as common if it is this many times as frequent as the average value.
     private static final double COMMON = 1.25;
@@ -58,6 +58,9 @@ final class ColumnSample {
     }
 
     private int width(Object value) {
+        if (value instanceof TableSample.Wide large) {
+            return Math.max(WIDEST + 1, large.bytes());
+        }
         if (type.length() > 0) {
             return type.length();
         }

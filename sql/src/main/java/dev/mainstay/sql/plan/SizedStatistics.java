@@ -3,7 +3,6 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import java.util.List;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Estimates a table's rows from its size on disk, if ANALYZE never ran or the table has grown a
@@ -18,14 +17,24 @@ public final class SizedStatistics implements Statistics {
 
     private final Statistics analyzed;
     private final CatalogView catalog;
-    private final ToLongFunction<Relation> bytes;
+    private final Sizes sizes;
 
-    /// @param bytes returns a table's size on disk
-    public SizedStatistics(
-            Statistics analyzed, CatalogView catalog, ToLongFunction<Relation> bytes) {
+    /// What the node knows about the present size of tables.
+    public interface Sizes {
+
+        long bytesOnDisk(Relation table);
+
+        /// Returns the rows that the planning transaction has inserted and not yet committed.
+        long ownRows(Relation table);
+
+        /// Learns the number of rows that the plan assumes.
+        void assume(Relation table, double rows);
+    }
+
+    public SizedStatistics(Statistics analyzed, CatalogView catalog, Sizes sizes) {
         this.analyzed = analyzed;
         this.catalog = catalog;
-        this.bytes = bytes;
+        this.sizes = sizes;
     }
 
     @Override
@@ -35,11 +44,17 @@ public final class SizedStatistics implements Statistics {
         if (relation == null || SystemTableEstimates.isComputed(relation)) {
             return known;
         }
+        var sized = sized(relation, known);
+        sizes.assume(relation, sized == null ? ColumnEstimates.DEFAULT_ROWS : sized.rows());
+        return sized;
+    }
+
+    private @Nullable Table sized(Relation relation, @Nullable Table known) {
         double width = ROW_BYTES;
         for (var column : relation.columns()) {
             width += column.isDropped() ? 0 : Costs.width(column.type(), column.typmod());
         }
-        double rows = bytes.applyAsLong(relation) / width;
+        double rows = sizes.bytesOnDisk(relation) / width + sizes.ownRows(relation);
         if (known == null) {
             // A plan outlives the first rows: a small table may be a large one soon.
             return rows > ColumnEstimates.DEFAULT_ROWS ? new Table(rows, List.of()) : null;

@@ -23,6 +23,9 @@ public final class TableSample {
     /// @param position the row's position in the table
     record Sampled(long position, @Nullable Object[] row) {}
 
+    /// Stands for a value that is too wide to be compared, so that the sample need not hold it.
+    public record Wide(int bytes) {}
+
     /// @param types the types of the sampled columns
     /// @param attributes their attribute numbers
     public TableSample(List<PgType> types, int[] attributes) {
@@ -34,24 +37,39 @@ public final class TableSample {
     public void add(@Nullable Object[] row) {
         long place = rows++;
         if (kept.size() < SIZE) {
-            kept.add(new Sampled(place, row.clone()));
+            kept.add(new Sampled(place, copy(row)));
             return;
         }
         long chosen = random.nextLong(rows);
         if (chosen < SIZE) {
-            kept.set((int) chosen, new Sampled(place, row.clone()));
+            kept.set((int) chosen, new Sampled(place, copy(row)));
         }
+    }
+
+    private static @Nullable Object[] copy(@Nullable Object[] row) {
+        @Nullable Object[] copy = row.clone();
+        for (int i = 0; i < copy.length; i++) {
+            if (copy[i] instanceof String text && text.length() > ColumnSample.WIDEST) {
+                copy[i] = new Wide(text.length() + 1);
+            }
+        }
+        return copy;
     }
 
     /// @param now in microseconds since 2000-01-01 UTC
     public TableStatistics finish(int relation, long now) {
+        return finish(relation, now, rows);
+    }
+
+    /// @param total the number of the table's rows, of which the added ones are a sample
+    public TableStatistics finish(int relation, long now, long total) {
         var columns = new ArrayList<TableStatistics.Column>(types.size());
         for (int i = 0; i < types.size(); i++) {
             if (!kept.isEmpty()) {
-                var column = new ColumnSample(types.get(i), i, kept, rows);
+                var column = new ColumnSample(types.get(i), i, kept, total);
                 columns.add(column.statistics(attributes[i]));
             }
         }
-        return new TableStatistics(relation, rows, now, columns);
+        return new TableStatistics(relation, total, now, columns);
     }
 }

@@ -31,6 +31,14 @@ public interface TableActivity {
 
     void count(int relation, Kind kind, long more);
 
+    /// Records that a plan assumes a table of this many rows.
+    void notePlanned(int relation, double rows);
+
+    /// Whether this node's inserts have tripled a table since a plan was made.
+    ///
+    /// @param nanos when the plan was made, by `System.nanoTime`
+    boolean hasGrownSince(int relation, long nanos);
+
     void note(int relation, Event event);
 
     long times(int relation, Event event);

@@ -27,6 +27,10 @@ public interface TableSizes {
     /// Returns a table's number of committed rows: counted if the table is small, else estimated.
     long liveRows(Relation table);
 
+    /// Returns how many rows were inserted, updated or deleted since a table's last ANALYZE, on any
+    /// node.
+    long modifiedRows(Relation table);
+
     /// Returns the size of the catalog itself.
     long catalogBytes();
 }

@@ -13,6 +13,7 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.Phases;
+import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
@@ -156,7 +157,7 @@ public interface Engine {
         }
 
         /// Whether the tables may have grown so much since planning that another plan is better.
-        default boolean isOutdated() {
+        default boolean isOutdated(TableActivity tables) {
             return false;
         }
     }

@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.setting.SessionSettings;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.Comparator;
 import java.util.Map;
 
@@ -19,7 +20,7 @@ final class InitialSettings {
 
     static void apply(
             SessionSettings settings, CatalogView catalog, Role role, SessionClient client) {
-        catalog.objects().stream()
+        catalog.objects(CatalogPrefix.ROLE_SETTINGS).stream()
                 .filter(RoleSettings.class::isInstance)
                 .map(RoleSettings.class::cast)
                 .filter(found -> found.role() == 0 || found.role() == role.oid())

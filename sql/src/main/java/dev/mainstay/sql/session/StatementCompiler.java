@@ -190,7 +190,7 @@ final class StatementCompiler {
         context.beginStatement(known.proof());
         boolean isCurrent =
                 prepared.catalogEpoch() == context.view().epoch()
-                        && !prepared.isOutdated()
+                        && !prepared.isOutdated(context.engineServices.activity())
                         && known.path().equals(context.view().searchPath());
         return isCurrent && lockTables(prepared) ? known : null;
     }

@@ -59,9 +59,13 @@ public final class SettingList {
                             + "|wal_(keep_size|sender_.*|receiver_.*|retrieve_.*)"
                             + "|promote_trigger_file|vacuum_defer_cleanup_age");
 
-    /// The replication settings that the cluster obeys. ALTER SYSTEM sets them.
+    /// The settings of the whole server that the cluster obeys. ALTER SYSTEM sets them.
     public static final Set<String> CLUSTER_WIDE =
             Set.of(
+                    "autovacuum",
+                    "autovacuum_analyze_scale_factor",
+                    "autovacuum_analyze_threshold",
+                    "autovacuum_naptime",
                     "idle_replication_slot_timeout",
                     "max_replication_slots",
                     "max_slot_wal_keep_size",

@@ -27,13 +27,17 @@ public final class SettingRules {
     ///
     /// @param systemValues the values set by ALTER SYSTEM
     public static long number(String name, Map<String, String> systemValues) {
+        return Long.parseLong(value(name, systemValues));
+    }
+
+    /// Like [#number], for a setting of any type. A boolean is `on` or `off`.
+    public static String value(String name, Map<String, String> systemValues) {
         var setting = SettingList.find(name);
         if (setting == null) {
             throw SettingList.unknown(name);
         }
-        return Long.parseLong(
-                SettingValueParser.read(
-                        setting, name, systemValues.getOrDefault(name, setting.initial())));
+        return SettingValueParser.read(
+                setting, name, systemValues.getOrDefault(name, setting.initial()));
     }
 
     /// Validates a value without setting it. Throws 22023 if it is invalid for the setting, and

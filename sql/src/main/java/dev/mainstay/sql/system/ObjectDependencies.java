@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.DerivedOids;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
@@ -18,6 +19,7 @@ import dev.mainstay.sql.kind.DependencyType;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 
 /// Computes the dependencies between objects from their descriptors. `pg_depend` shows them, and
@@ -43,6 +45,24 @@ public final class ObjectDependencies {
         var found = new ObjectDependencies(catalog);
         catalog.objects().forEach(found::addObject);
         return found.edges;
+    }
+
+    /// Returns some dependencies, among them all from and to the object with this oid.
+    public static List<Edge> around(int oid, CatalogView catalog) {
+        var objects = new LinkedHashSet<>(catalog.mentioning(oid));
+        // A use of an array type depends on the element type.
+        for (var object : List.copyOf(objects)) {
+            if (object instanceof UserType type && type.oid() == oid) {
+                objects.addAll(catalog.mentioning(type.array()));
+            } else if (object instanceof Relation relation && relation.rowType() == oid) {
+                objects.addAll(catalog.mentioning(relation.rowArrayType()));
+            }
+        }
+        var found = new ObjectDependencies(catalog);
+        objects.forEach(found::addObject);
+        return found.edges.stream()
+                .filter(edge -> edge.on().object() == oid || edge.dependent().object() == oid)
+                .toList();
     }
 
     /// Returns the dependencies of one object and its parts.

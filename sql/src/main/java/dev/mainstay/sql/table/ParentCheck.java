@@ -36,6 +36,8 @@ final class ParentCheck {
     ///   PostgreSQL, that holds for written rows, and not for the validation of a whole table
     ParentCheck(Execution execution, ForeignKeyChecks keys, boolean usesSnapshot) {
         this.usesSnapshot = usesSnapshot;
+        // Writers go on during VALIDATE CONSTRAINT, and may delete a child with its parent.
+        isChangeable = !usesSnapshot;
         this.execution = execution;
         this.keys = keys;
     }
@@ -97,6 +99,10 @@ final class ParentCheck {
     /// for a concurrent delete, after which another row may have the key.
     private boolean exists(TableLayout parent, IndexKeys index, byte[] entry) {
         var transaction = execution.transaction();
+        if (!usesSnapshot) {
+            // A validation locks no parent: whoever deletes one finds the child, which is stored.
+            return transaction.getNewest(entry) != null;
+        }
         if (transaction.getNewest(entry) == null) {
             // An open insert of the parent is not waited for. This brings a follower up to date.
             transaction.awaitLock(entry, RowLockMode.EXISTENCE);
@@ -104,7 +110,7 @@ final class ParentCheck {
                 return false;
             }
         }
-        if (usesSnapshot && transaction.writerLocks().isAfterSnapshot(entry)) {
+        if (transaction.writerLocks().isAfterSnapshot(entry)) {
             return false;
         }
         var row = index.index().holdsRows() ? entry : null;

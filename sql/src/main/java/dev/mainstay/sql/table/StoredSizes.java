@@ -7,7 +7,9 @@ import dev.mainstay.sql.service.TableActivity.Event;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.service.TableSizes;
 import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import java.util.stream.Stream;
 
 /// Estimates table sizes: bytes from the node's store, and row counts from the last ANALYZE.
 public final class StoredSizes implements TableSizes {
@@ -26,9 +28,11 @@ public final class StoredSizes implements TableSizes {
     private record Sample(long rows, long bytes, boolean isWhole) {}
 
     private final Database database;
+    private final StoredTables tables;
     private final Env env;
 
-    public StoredSizes(Database database, Env env) {
+    public StoredSizes(Database database, StoredTables tables, Env env) {
+        this.tables = tables;
         this.database = database;
         this.env = env;
     }
@@ -92,6 +96,19 @@ public final class StoredSizes implements TableSizes {
         // This node has not counted what was written elsewhere, or before it started.
         boolean isPlausible = counted >= sample.rows && counted >= bySize / ERROR_FACTOR;
         return isPlausible ? counted : Math.max(sample.rows, bySize);
+    }
+
+    @Override
+    public long modifiedRows(Relation table) {
+        if (!database.store().allows(Feature.AUTO_ANALYZE)) {
+            return Stream.of(Kind.INSERTED, Kind.UPDATED, Kind.DELETED)
+                    .mapToLong(
+                            kind -> tables.activity().countSince(table.oid(), kind, Event.ANALYZE))
+                    .sum();
+        }
+        var _ = tables.modified.catchUp();
+        return tables.modifiedRows(
+                table, env.catalog().statistics(table.oid()), () -> liveRows(table));
     }
 
     /// Reads outside the transaction, so that these rows stay out of its read set.

@@ -2,6 +2,8 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.TableStatistics;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
@@ -14,6 +16,8 @@ import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Transaction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Creates the executor's nodes that scan, lock and write stored tables. All sessions share one
 /// instance.
@@ -21,9 +25,11 @@ public final class StoredTables implements TableAccess {
 
     private final TableLayouts layouts = new TableLayouts();
     private final RowNumbers numbers;
+    final ModifiedRowCounts modified;
 
     public StoredTables(Database database) {
         numbers = new RowNumbers(database);
+        modified = new ModifiedRowCounts(database.store());
     }
 
     @Override
@@ -45,6 +51,26 @@ public final class StoredTables implements TableAccess {
     /// Returns the counters behind `pg_stat_user_tables` and `pg_stat_user_indexes`.
     public TableActivity activity() {
         return numbers.counts();
+    }
+
+    /// Counts all changes that this node has applied, for [StoredSizes#modifiedRows].
+    public void countChanges() {
+        while (!modified.catchUp()) {
+            Interrupts.check();
+        }
+    }
+
+    /// Returns how many rows of a table were changed since its last ANALYZE, as far as they are
+    /// counted.
+    ///
+    /// @param liveRows returns the number of the table's rows
+    public long modifiedRows(
+            Relation table, @Nullable TableStatistics statistics, LongSupplier liveRows) {
+        // The rows of a bulk load need not be in the history one by one.
+        boolean isNew =
+                statistics == null
+                        || (statistics.storage() != 0 && statistics.storage() != table.storage());
+        return Math.max(modified.of(table), isNew ? liveRows.getAsLong() : 0);
     }
 
     private static void beginScan(Relation table, Execution execution) {

@@ -5,6 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,9 @@ final class TableCounts implements TableActivity {
 
     private static final long EPOCH_MILLIS = 946_684_800_000L;
     private static final int COUNT_MAX = 100_000;
+
+    /// Fewer inserts outdate no plan.
+    private static final long GROWTH_MIN = 500;
 
     private final Map<Integer, Counts> known = new ConcurrentHashMap<>();
 
@@ -25,6 +29,12 @@ final class TableCounts implements TableActivity {
 
         private final Map<Kind, LongAdder> numbers = new EnumMap<>(Kind.class);
         private final Map<Event, Mark> marks = new ConcurrentHashMap<>();
+
+        /// The number of inserts beyond which some plan is outdated.
+        private final AtomicLong plannedInserts = new AtomicLong(Long.MAX_VALUE);
+
+        /// When `plannedInserts` was last exceeded, or null. Volatile: any session writes it.
+        private volatile @Nullable Long grownNanos;
 
         private Counts() {
             for (var kind : Kind.values()) {
@@ -76,6 +86,32 @@ final class TableCounts implements TableActivity {
     @Override
     public void count(int relation, Kind kind, long more) {
         of(relation).add(kind, more);
+    }
+
+    @Override
+    public void notePlanned(int relation, double rows) {
+        var counts = of(relation);
+        noteGrowth(counts);
+        long inserts = counts.number(Kind.INSERTED).sum() + Math.max(GROWTH_MIN, (long) (2 * rows));
+        counts.plannedInserts.accumulateAndGet(inserts, Math::min);
+    }
+
+    @Override
+    public boolean hasGrownSince(int relation, long nanos) {
+        var counts = known.get(relation);
+        if (counts == null) {
+            return false;
+        }
+        noteGrowth(counts);
+        var grown = counts.grownNanos;
+        return grown != null && grown - nanos > 0;
+    }
+
+    private static void noteGrowth(Counts counts) {
+        if (counts.number(Kind.INSERTED).sum() > counts.plannedInserts.get()) {
+            counts.grownNanos = System.nanoTime();
+            counts.plannedInserts.set(Long.MAX_VALUE);
+        }
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ final class TableWriter {
     private final KeyBuilder sink = new KeyBuilder();
 
     private final TableCounts.Counts counts;
+    private final AtomicLong inserted;
 
     private final List<ViewCheck> viewChecks = new ArrayList<>();
 
@@ -65,6 +67,7 @@ final class TableWriter {
         this.counts = numbers.counts().of(layout.table().oid());
         this.foreignKeys = foreignKeys;
         transaction = execution.transaction();
+        inserted = transaction.tables().insertedRows(layout.table().storage());
         violations = new ConstraintViolations(layout, execution);
         deferrable = new DeferrableKeys(layout, execution, foreignKeys);
         largeValues = new LargeValueWriter(layout, transaction, numbers);
@@ -208,6 +211,7 @@ final class TableWriter {
         }
         checkViews(row);
         counts.add(Kind.INSERTED);
+        inserted.incrementAndGet();
         foreignKeys.inserted(layout, row);
         if (triggers != null) {
             triggers.wrote(key);

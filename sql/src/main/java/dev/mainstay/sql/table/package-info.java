@@ -15,6 +15,7 @@
 /// - Triggers: [TableTriggers], [TransitionRows], [TriggerColumns].
 /// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader], [IndexBuild], [KeySorter].
 /// - For concurrent index builds: [InvalidIndex], [IndexValidation].
+/// - For ANALYZE: [RowSampler], [ModifiedRowCounts].
 /// - For monitoring: [TableCounts], [StoredSizes], [RowChangeTexts].
 @NullMarked
 package dev.mainstay.sql.table;

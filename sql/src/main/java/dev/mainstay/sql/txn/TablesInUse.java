@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 
 /// The table locks of one transaction, and the checks that keep its snapshots consistent with them.
 /// Not thread-safe.
@@ -34,6 +36,8 @@ public final class TablesInUse {
     private int snapshotCommand = -1;
 
     private boolean locksReads;
+
+    private final Map<Integer, AtomicLong> inserted = new HashMap<>();
 
     TablesInUse(Transaction transaction, ReplicatedStore store, ReadSet readSet) {
         this.transaction = transaction;
@@ -137,6 +141,24 @@ public final class TablesInUse {
         return true;
     }
 
+    /// Lets [#use] pass for a locked table whose descriptor has changed in a harmless way. The
+    /// caller must plan with the newest descriptor.
+    ///
+    /// @param isHarmless compares the snapshot's version with the newest one
+    public boolean accept(
+            int relation,
+            byte[] descriptor,
+            int mode,
+            BiPredicate<StoredRow, StoredRow> isHarmless) {
+        var seen = transaction.getCommitted(descriptor);
+        var newest = StoredRow.of(store.record(descriptor));
+        boolean isAccepted = seen != null && newest != null && isHarmless.test(seen, newest);
+        if (isAccepted) {
+            checked.merge(relation, 1 << mode, (a, b) -> a | b);
+        }
+        return isAccepted;
+    }
+
     private boolean isCurrent(byte[] descriptor) {
         if (!isBehind() || transaction.hasWritten(descriptor)) {
             return true;
@@ -195,6 +217,12 @@ public final class TablesInUse {
     /// triggers and functions may alter the table.
     public void beginWriting(Object statement, int relation) {
         running.computeIfAbsent(statement, _ -> new HashSet<>()).add(relation);
+    }
+
+    /// Returns the counter of the rows that this transaction has inserted under a storage number.
+    /// The planner needs it, because the store's sizes lack these rows.
+    public AtomicLong insertedRows(int storage) {
+        return inserted.computeIfAbsent(storage, _ -> new AtomicLong());
     }
 
     public void endWriting(Object statement) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,25 @@ public final class TransactionSnapshots {
         if (next != null) {
             begin(next, command);
         }
+    }
+
+    /// Returns the version of a key that a revision of the current snapshot has overwritten, or
+    /// null if the snapshot's history does not have it.
+    public @Nullable StoredRow overwritten(Key key, long revision) {
+        try {
+            var version = current().view().history().ended(key, revision);
+            return version == null
+                    ? null
+                    : new StoredRow(version.value(), 0, version.modRevision());
+        } catch (UnsupportedOperationException _) {
+            // The snapshot was imported from another node.
+            return null;
+        }
+    }
+
+    /// Returns the committed state that the current statement sees. The caller must not close it.
+    public ReadView view() {
+        return current().view();
     }
 
     /// Returns the LSN up to which the current statement sees commits.

@@ -81,10 +81,10 @@ SELECT c.oid AS relid, n.nspname AS schemaname, c.relname,
     pg_stat_get_mod_since_analyze(c.oid) AS n_mod_since_analyze,
     pg_stat_get_ins_since_vacuum(c.oid) AS n_ins_since_vacuum,
     pg_stat_get_last_vacuum_time(c.oid) AS last_vacuum, NULL::timestamptz AS last_autovacuum,
-    pg_stat_get_last_analyze_time(c.oid) AS last_analyze, NULL::timestamptz AS last_autoanalyze,
+    pg_stat_get_last_analyze_time(c.oid) AS last_analyze, pg_stat_get_last_autoanalyze_time(c.oid) AS last_autoanalyze,
     pg_stat_get_vacuum_count(c.oid) AS vacuum_count, 0::bigint AS autovacuum_count,
     pg_stat_get_analyze_count(c.oid) AS analyze_count,
-    0::bigint AS autoanalyze_count
+    pg_stat_get_autoanalyze_count(c.oid) AS autoanalyze_count
 FROM pg_class c LEFT JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE c.relkind IN ('r', 't', 'm', 'p');
 

@@ -28,6 +28,8 @@ class SystemCatalogTest {
                     "pg_stat_archiver",
                     "pg_stat_bgwriter",
                     "pg_stat_database",
+                    "pg_stat_progress_copy",
+                    "pg_stat_progress_create_index",
                     "pg_stat_ssl",
                     "pg_stat_wal",
                     "pg_hba_file_rules",

@@ -89,7 +89,7 @@ final class DefinitionFunctions {
 
     private static @Nullable Object constraint(CallSite call, int oid, boolean isPretty) {
         CatalogView catalog = call.env().catalog();
-        for (var object : catalog.objects()) {
+        for (var object : catalog.mentioning(oid)) {
             if (object instanceof Relation relation) {
                 for (var constraint : relation.constraints()) {
                     if (constraint.oid() == oid) {
@@ -113,7 +113,7 @@ final class DefinitionFunctions {
 
     private static @Nullable Object trigger(CallSite call, int oid, boolean isPretty) {
         CatalogView catalog = call.env().catalog();
-        for (var relation : catalog.relations()) {
+        for (var relation : catalog.relationsMentioning(oid)) {
             for (var trigger : relation.triggers()) {
                 if (trigger.oid() == oid) {
                     return new TriggerDefinition(catalog, texts(call), isPretty)
@@ -140,7 +140,7 @@ final class DefinitionFunctions {
     }
 
     private static @Nullable Object rule(CallSite call, int oid) {
-        for (var relation : call.env().catalog().relations()) {
+        for (var relation : call.env().catalog().relationsMentioning(oid)) {
             if (relation.definition() != null
                     && ObjectDependencies.rule(relation).object() == oid) {
                 var schema = call.env().catalog().namespace(relation.namespace());

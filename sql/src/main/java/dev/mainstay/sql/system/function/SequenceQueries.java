@@ -82,7 +82,7 @@ final class SequenceQueries {
                     "column \"%s\" of relation \"%s\" does not exist"
                             .formatted(column, relation == null ? table : relation.name()));
         }
-        for (var other : catalog.relations()) {
+        for (var other : catalog.relationsMentioning(relation.oid())) {
             var sequence = other.sequence();
             if (sequence != null
                     && sequence.ownerTable() == relation.oid()

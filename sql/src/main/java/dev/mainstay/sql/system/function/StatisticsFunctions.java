@@ -1,6 +1,7 @@
 package dev.mainstay.sql.system.function;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.function.BuiltInProcedures;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The `pg_stat_get_*` functions. PostgreSQL builds its statistics views from them; here most of
@@ -57,6 +57,7 @@ final class StatisticsFunctions {
                 .zero("pg_stat_force_next_flush", _ -> "")
                 .one("pg_blocking_pids", StatisticsFunctions::blockers);
         registerOfTables(builtins);
+        registerOfAutovacuum(builtins);
         WRITER.forEach((function, column) ->
                 builtins.zero(
                         "pg_stat_get_" + function,
@@ -96,9 +97,7 @@ final class StatisticsFunctions {
                             (call, oid) -> activity(call).last(ResultValues.oid(oid), event))
                     .one(
                             "pg_stat_get_" + name + "_count",
-                            (call, oid) -> activity(call).times(ResultValues.oid(oid), event))
-                    .one("pg_stat_get_last_auto" + name + "_time", (_, _) -> null)
-                    .one("pg_stat_get_auto" + name + "_count", (_, _) -> 0L);
+                            (call, oid) -> activity(call).times(ResultValues.oid(oid), event));
         }
         // The store has no heap pages, so none of this ever happens.
         for (var name :
@@ -119,10 +118,31 @@ final class StatisticsFunctions {
     }
 
     private static Object modifiedRows(CallSite call, @Nullable Object oid) {
-        return Stream.of(Kind.INSERTED, Kind.UPDATED, Kind.DELETED)
-                .mapToLong(kind ->
-                        activity(call).countSince(ResultValues.oid(oid), kind, Event.ANALYZE))
-                .sum();
+        var table = call.env().catalog().relation(ResultValues.oid(oid));
+        return table == null
+                        || table.storage() < CatalogKeys.FIRST_OID
+                        || table.kind() == RelationKind.SEQUENCE
+                ? 0L
+                : call.env().engine().sizes().modifiedRows(table);
+    }
+
+    private static void registerOfAutovacuum(Builtins builtins) {
+        builtins.one("pg_stat_get_last_autovacuum_time", (_, _) -> null)
+                .one("pg_stat_get_autovacuum_count", (_, _) -> 0L)
+                .one(
+                        "pg_stat_get_last_autoanalyze_time",
+                        (call, oid) -> {
+                            var known = call.env().catalog().statistics(ResultValues.oid(oid));
+                            return known == null || known.autoCount() == 0
+                                    ? null
+                                    : (Object) known.autoAnalyzed();
+                        })
+                .one(
+                        "pg_stat_get_autoanalyze_count",
+                        (call, oid) -> {
+                            var known = call.env().catalog().statistics(ResultValues.oid(oid));
+                            return known == null ? 0L : known.autoCount();
+                        });
     }
 
     private static void count(Builtins builtins, String name, Kind kind) {

@@ -1,19 +1,19 @@
-package dev.mainstay.sql.system;
+package dev.mainstay.sql.catalog;
 
 /// Derives oids for what PostgreSQL lists as objects but is part of a relation here: a column's
 /// default and a view's rule. They never collide with allocated oids.
-final class DerivedOids {
+public final class DerivedOids {
 
     private static final int COLUMNS_MAX = 1_600;
     private static final int UPPER_HALF = 0x8000_0000;
 
     private DerivedOids() {}
 
-    static int columnDefault(int relation, int column) {
+    public static int columnDefault(int relation, int column) {
         return UPPER_HALF | (relation * (COLUMNS_MAX + 1) + column);
     }
 
-    static int rule(int view) {
+    public static int rule(int view) {
         return columnDefault(view, 0);
     }
 }

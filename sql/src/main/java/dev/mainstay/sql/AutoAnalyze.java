@@ -1,0 +1,144 @@
+package dev.mainstay.sql;
+
+import dev.mainstay.sql.catalog.CatalogEditor;
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.SessionCatalog;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.setting.SettingRules;
+import dev.mainstay.sql.table.StoredTables;
+import dev.mainstay.sql.table.TableLayout;
+import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.Isolation;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/// Analyzes the tables that have changed enough, by the rules and settings of PostgreSQL's
+/// autovacuum. Every node counts the changes, and the leader analyzes. For one thread at a time.
+///
+/// It takes no lock and has no session, so no statement can wait for it. Its commit is refused if
+/// DDL has changed the table meanwhile, and the next round tries again.
+public final class AutoAnalyze {
+
+    private static final long EPOCH_MILLIS = 946_684_800_000L;
+
+    private final Database database;
+    private final StoredTables tables;
+    private final Sessions sessions;
+    private final CatalogStore catalogs;
+
+    /// When the last round began, by [System#nanoTime].
+    private long lastRound = System.nanoTime();
+
+    AutoAnalyze(Database database, StoredTables tables, Sessions sessions, CatalogStore catalogs) {
+        this.database = database;
+        this.tables = tables;
+        this.sessions = sessions;
+        this.catalogs = catalogs;
+    }
+
+    /// Whether `autovacuum_naptime` has passed since the last round.
+    public boolean isDue() {
+        return System.nanoTime() - lastRound
+                >= TimeUnit.SECONDS.toNanos(sessions.setting("autovacuum_naptime"));
+    }
+
+    /// Runs one round.
+    ///
+    /// @param failures receives the name of each table that could not be analyzed, and why
+    public void run(BiConsumer<String, SqlException> failures) {
+        lastRound = System.nanoTime();
+        var catalog = sessions.currentCatalog();
+        if (!isOn() || !database.store().allows(Feature.AUTO_ANALYZE)) {
+            return;
+        }
+        tables.countChanges();
+        for (var table : catalog.relations()) {
+            try {
+                if (!database.store().isStandby() && isDue(table, catalog) && isOn()) {
+                    analyze(table.oid());
+                }
+            } catch (SqlException e) {
+                failures.accept(table.name(), e);
+            }
+        }
+    }
+
+    private boolean isOn() {
+        return SettingRules.value("autovacuum", catalogs.system()).equals("on");
+    }
+
+    private boolean isDue(Relation table, CatalogView catalog) {
+        if (!AnalyzeTables.isStored(table)
+                || table.session() != 0
+                || (table.options().containsKey("autovacuum_enabled")
+                        && !table.isOn("autovacuum_enabled"))) {
+            return false;
+        }
+        var known = catalog.statistics(table.oid());
+        double threshold =
+                option(table, "autovacuum_analyze_threshold")
+                        + option(table, "autovacuum_analyze_scale_factor")
+                                * (known == null ? 0 : known.rows());
+        if (known != null && known.storage() != 0 && known.storage() != table.storage()) {
+            // After TRUNCATE or a rewrite, the old number of rows says nothing.
+            threshold = option(table, "autovacuum_analyze_threshold");
+        }
+        long enough = (long) threshold + 1;
+        return tables.modifiedRows(table, known, () -> countRows(table, enough)) >= enough;
+    }
+
+    /// Returns a table's own value of a setting, or else the cluster's.
+    private double option(Relation table, String name) {
+        var own = table.options().get(name);
+        return Double.parseDouble(
+                SettingRules.value(name, own == null ? catalogs.system() : Map.of(name, own)));
+    }
+
+    private long countRows(Relation table, long max) {
+        long count = 0;
+        try (var view = database.store().open();
+                var rows =
+                        view.records(
+                                TableLayout.prefix(table.storage()),
+                                TableLayout.prefix(table.storage() + 1),
+                                false)) {
+            while (count < max && rows.next()) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    private void analyze(int oid) {
+        var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
+        try {
+            transaction.beginStatement(false);
+            var session = new SessionCatalog(catalogs);
+            var catalog = session.snapshot(transaction);
+            var table = catalog.relation(oid);
+            if (table != null) {
+                var descriptor = table.key().bytes();
+                transaction
+                        .readSet()
+                        .expectRevision(
+                                descriptor,
+                                Objects.requireNonNull(transaction.getCommitted(descriptor))
+                                        .revision());
+                long now = (System.currentTimeMillis() - EPOCH_MILLIS) * 1_000;
+                var statistics = AnalyzeTables.sample(database, transaction, table, catalog, now);
+                new CatalogEditor(database, transaction, session, catalog)
+                        .put(statistics.after(catalog.statistics(oid), table.storage(), true));
+            }
+        } catch (RuntimeException | Error e) {
+            database.rollback(transaction);
+            throw e;
+        }
+        database.commit(transaction);
+    }
+}

@@ -1,0 +1,79 @@
+package dev.mainstay.sql.catalog;
+
+import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.statemachine.mvcc.ByteSink;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// One write of a catalog object in an open transaction. Following `previous` leads through the
+/// transaction's earlier changes, without those that were rolled back.
+///
+/// Each change is also the new value of the epoch key: its number in eight bytes, and the keys of
+/// all changes so far, each after a byte with its length. A node that has the previous catalog then
+/// reads only these keys. The list is missing if it would be long, or if an older build wrote it.
+final class CatalogChange {
+
+    private static final int LISTED_MAX = 512;
+
+    /// Unique on this node.
+    final long number;
+
+    private final Key key;
+    private final @Nullable CatalogChange previous;
+    private final int depth;
+
+    CatalogChange(long number, Key key, @Nullable CatalogChange previous) {
+        this.number = number;
+        this.key = key;
+        this.previous = previous;
+        depth = previous == null ? 1 : previous.depth + 1;
+    }
+
+    /// Returns the keys that may differ between the states after two changes of one transaction.
+    ///
+    /// @param other null for the state before all changes
+    Set<Key> keysSince(@Nullable CatalogChange other) {
+        var keys = new HashSet<Key>();
+        CatalogChange one = this;
+        var two = other;
+        while (!Objects.equals(one, two)) {
+            if (one != null && (two == null || one.depth >= two.depth)) {
+                keys.add(one.key);
+                one = one.previous;
+            } else if (two != null) {
+                keys.add(two.key);
+                two = two.previous;
+            }
+        }
+        return keys;
+    }
+
+    byte[] epochValue() {
+        var value = new ByteSink(64).int64(number);
+        if (depth <= LISTED_MAX) {
+            new TreeSet<>(keysSince(null))
+                    .forEach(k -> value.int8(k.bytes().length).raw(k.bytes()));
+        }
+        return value.toByteArray();
+    }
+
+    static long number(StoredRow epoch) {
+        return ByteBuffer.wrap(epoch.value()).getLong(epoch.offset());
+    }
+
+    /// Adds the keys that a value of the epoch key lists. Returns false if it has no list.
+    static boolean addKeys(StoredRow epoch, Set<Key> keys) {
+        var value = epoch.value();
+        int first = epoch.offset() + Long.BYTES;
+        for (int at = first; at < value.length; at += 1 + value[at]) {
+            keys.add(Key.wrap(Arrays.copyOfRange(value, at + 1, at + 1 + value[at])));
+        }
+        return value.length > first;
+    }
+}

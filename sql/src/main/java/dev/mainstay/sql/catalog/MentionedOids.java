@@ -1,0 +1,74 @@
+package dev.mainstay.sql.catalog;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Lists the oids that a catalog object contains: its own, those of its parts, and those of the
+/// objects that it uses or describes. Roles and built-in column types are left out. This list is
+/// behind [CatalogView#mentioning], so it must cover every dependency that DROP follows.
+final class MentionedOids {
+
+    private final Set<Integer> oids = new HashSet<>();
+
+    private MentionedOids() {}
+
+    static Set<Integer> of(CatalogObject object) {
+        var found = new MentionedOids();
+        switch (object) {
+            case Relation relation -> found.add(relation);
+            case UserType type -> {
+                found.add(type.oid(), type.namespace(), type.array(), type.base());
+                type.checks().forEach(check -> found.add(check.oid()));
+                found.add(type.references());
+            }
+            case Routine routine -> {
+                found.add(routine.oid(), routine.namespace());
+                found.add(routine.references());
+            }
+            case Extension extension -> found.add(extension.oid(), extension.namespace());
+            case Comment comment -> found.add(comment.object());
+            case Grants grants -> found.add(grants.object());
+            case DefaultGrants grants -> found.add(grants.namespace());
+            case TableStatistics statistics -> found.add(statistics.relation());
+            case CatalogView.Namespace _, CatalogView.Role _, RoleMembership _, RoleSettings _ -> {}
+        }
+        found.oids.remove(0);
+        return found.oids;
+    }
+
+    private void add(Relation relation) {
+        add(relation.oid(), relation.namespace(), relation.rowType(), relation.rowArrayType());
+        for (var column : relation.columns()) {
+            if (Integer.compareUnsigned(column.type(), CatalogKeys.FIRST_OID) >= 0) {
+                add(column.type());
+            }
+            if (column.defaultText() != null) {
+                add(DerivedOids.columnDefault(relation.oid(), column.number()));
+            }
+        }
+        relation.indexes().forEach(index -> add(index.oid()));
+        for (var constraint : relation.constraints()) {
+            var key = constraint.foreign();
+            add(constraint.oid(), constraint.index(), key == null ? 0 : key.table());
+        }
+        relation.triggers().forEach(trigger -> add(trigger.oid(), trigger.function()));
+        if (relation.definition() != null) {
+            add(DerivedOids.rule(relation.oid()));
+        }
+        if (relation.sequence() != null) {
+            add(relation.sequence().ownerTable());
+        }
+        add(relation.references());
+    }
+
+    private void add(List<Relation.Reference> references) {
+        references.forEach(reference -> add(reference.object()));
+    }
+
+    private void add(int... more) {
+        for (int oid : more) {
+            oids.add(oid);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.memory.HeapUser;
+import dev.mainstay.sql.script.Server;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// DDL does the same work beside few and many tables. Work is counted as the bytes that the session
+/// allocates. `-Dtables=40000` tries a larger catalog.
+class LargeCatalogTest {
+
+    private static final int TABLES = Integer.getInteger("tables", 500);
+
+    private static final List<String> WORK =
+            List.of(
+                    "create temp table scratch (id serial primary key, v text check (v > ''))",
+                    "create table t (id int generated always as identity primary key, p int"
+                            + " references small)",
+                    "create view v as select id from t; comment on table t is 'c'",
+                    "alter table t add w int default 1; alter table t rename p to q",
+                    "create index on t (w); alter table t alter w type bigint; analyze t",
+                    "insert into t (w) values (2); truncate t restart identity",
+                    "drop table t, scratch cascade");
+
+    private final MemoryServer server = new MemoryServer();
+
+    @AfterEach
+    void close() {
+        server.close();
+    }
+
+    @Test
+    void ddl_andTheNextStatementOfAnotherSession_doNotGrowWithTheCatalog() {
+        try (var admin = server.connect();
+                var other = server.connect()) {
+            admin.ask("create table small (id int primary key)");
+            long few = leastAllocated(admin, other);
+            for (int i = 0; i < TABLES; i += 100) {
+                assertThat(
+                                admin.ask(
+                                        "do $$ begin for i in %d..%d loop execute 'create table x' || i || ' (id int primary key, n int unique)'; end loop; end $$"
+                                                .formatted(i, i + 99)))
+                        .isEqualTo("DO\n");
+            }
+            long many = leastAllocated(admin, other);
+            assertThat(many).isLessThan(2 * few);
+        }
+    }
+
+    /// The first run also loads classes and fills caches.
+    private static long leastAllocated(Server.Connection admin, Server.Connection other) {
+        long first = allocated(admin, other);
+        return Math.min(first, allocated(admin, other));
+    }
+
+    private static long allocated(Server.Connection admin, Server.Connection other) {
+        long before = HeapUser.allocatedByThread();
+        for (var statement : WORK) {
+            other.ask("begin isolation level repeatable read; select 1 from pg_am");
+            assertThat(admin.ask(statement)).doesNotContain("!");
+            assertThat(other.ask("table small; commit; table small")).doesNotContain("!");
+        }
+        return HeapUser.allocatedByThread() - before;
+    }
+}
