@@ -26,12 +26,16 @@ class EarlyStopTest {
                         """
                         create table users (id int primary key, name varchar(20) unique, score int);
                         create table posts (id bigint primary key, author int, title text);
-                        insert into users select i, 'u' || i, i % 250 from generate_series(1, 1000) i;
-                        insert into posts select i, i % 1000 + 1, 't' || i from generate_series(1, 2000) i;
+                        insert into users select i, 'u' || i, i % 250
+                          from generate_series(1, 1000) i;
+                        insert into posts select i, i % 1000 + 1, 't' || i
+                          from generate_series(1, 2000) i;
                         create index on users (score);
                         create index on posts (author);
-                        create view counts as select author, count(*) n from posts group by author;
-                        create view everything as select id from users union all select id from posts;
+                        create view counts as
+                          select author, count(*) n from posts group by author;
+                        create view everything as
+                          select id from users union all select id from posts;
                         analyze users, posts
                         """);
         assertThat(answer).doesNotContain("!");
