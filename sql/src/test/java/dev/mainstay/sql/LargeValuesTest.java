@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Values that lie outside their rows. Rows may take 32 bytes here, and a chunk has 256.
@@ -201,6 +202,39 @@ class LargeValuesTest {
         run("begin; create table l as select repeat('a', 1000000) from generate_series(1, 12)");
         assertThat(ask("select sum(length(repeat)) from l")).isEqualTo("12000000\n");
         run("rollback");
+        assertThat(chunks()).isEmpty();
+    }
+
+    @Test
+    void changes_showAValue_thatWasCommittedInParts() {
+        replica.setRowBytesMax(8 << 10);
+        var begin = ask("select ha.snapshot_lsn()").strip();
+        run("insert into t values (1, 0, repeat('a', 1000000))");
+        run("update t set body = repeat('b', 2000000)");
+        run("create table l as select repeat('a', 5000000)");
+        assertThat(
+                        ask(
+                                "select length(old_values[3]), length(array_to_string(new_values, '')) from ha.changes('%s') where operation is not null"
+                                        .formatted(begin)))
+                .isEqualTo("|1000002\n1000000|2000002\n|5000000\n");
+    }
+
+    @Test
+    void aKey_mustFitIntoOneCommand() {
+        replica.setRowBytesMax(8 << 10);
+        run("create table k (a text primary key)");
+        assertThat(ask("insert into k values (repeat('a', 12000000))"))
+                .startsWith("! 54000 index row requires");
+    }
+
+    @Test
+    @Tag("long")
+    void aValue_thatExceedsTheBudgetOfAnEntry_canBeDeleted() {
+        replica.setRowBytesMax(8 << 10);
+        run("insert into t values (1, 0, repeat('a', 70000000))");
+        run("delete from t");
+        assertThat(chunks()).isEmpty();
+        run("begin; create table l as select repeat('a', 70000000); delete from l; commit");
         assertThat(chunks()).isEmpty();
     }
 

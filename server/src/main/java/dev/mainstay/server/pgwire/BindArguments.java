@@ -6,6 +6,7 @@ import dev.mainstay.sql.session.BoundArguments;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.ValueLimit;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The parameter values of a Bind message. They are decoded only once their types are known.
@@ -64,15 +65,14 @@ final class BindArguments implements BoundArguments {
 
     @Override
     public @Nullable Object read(int index, PgType type, Formats texts) {
-        var value = values[index];
-        if (value == null) {
+        if (values[index] == null) {
             return null;
         }
         int format = format(formats, index);
         try {
             return switch (format) {
-                case 0 -> type.codec().parse(encoding.decodeValue(value), -1, texts);
-                case 1 -> type.codec().decode(value, -1);
+                case 0 -> type.codec().parse(encoding.decodeValue(take(index)), -1, texts);
+                case 1 -> type.codec().decode(take(index), -1);
                 default ->
                         throw new SqlException(
                                 SqlState.INVALID_PARAMETER_VALUE,
@@ -84,6 +84,13 @@ final class BindArguments implements BoundArguments {
                             index,
                             format == 0 && e.state() != SqlState.CHARACTER_NOT_IN_REPERTOIRE));
         }
+    }
+
+    /// Gives up a value's bytes, so that a large value is not held in three forms at once.
+    private byte[] take(int index) {
+        var value = Objects.requireNonNull(values[index]);
+        values[index] = null;
+        return value;
     }
 
     /// Returns the error context for a parameter, without its value, which may be a secret.

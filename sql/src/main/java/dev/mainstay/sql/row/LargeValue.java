@@ -83,6 +83,11 @@ public final class LargeValue {
         return value != null;
     }
 
+    /// Frees the memory of the value. [#value] would read it again.
+    public void forget() {
+        value = null;
+    }
+
     /// Returns the value, which is read at the first call. Fails with XX001 if a chunk is missing.
     public Object value() {
         var found = find();

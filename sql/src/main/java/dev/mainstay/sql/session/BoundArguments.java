@@ -9,7 +9,7 @@ public interface BoundArguments {
 
     int count();
 
-    /// Decodes one value.
+    /// Decodes one value, which can be done only once.
     ///
     /// @param index from 0
     @Nullable Object read(int index, PgType type, Formats formats);

@@ -85,6 +85,6 @@ final class IndexEntryBuilder {
     /// Returns the stored key of a unique entry with these values.
     byte[] uniqueKey(KeyBuilder sink, @Nullable Object[] values) {
         sink.truncate(0);
-        return keys.prefix(sink, values, values.length).toByteArray();
+        return keys.checked(keys.prefix(sink, values, values.length));
     }
 }

@@ -1,6 +1,8 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.KeyEncoder;
@@ -24,6 +26,10 @@ public class IndexKeys {
 
     private static final int IN_KEY = 0;
     private static final int IN_VALUE = 1;
+
+    /// A key cannot be split, so it must fit into one command of the log.
+    private static final int KEY_BYTES_MAX = 11 << 20;
+
     private static final IndexRange NON_NULL = new IndexRange(new byte[] {1}, new byte[] {2});
 
     private final Relation.Index index;
@@ -109,10 +115,22 @@ public class IndexKeys {
         var sink = prefix(new KeyBuilder(), values, values.length);
         if (isUnique(values)) {
             var value = new KeyBuilder().int1(IN_VALUE).raw(suffix).toByteArray();
-            return new Entry(sink.toByteArray(), value, true);
+            return new Entry(checked(sink), value, true);
         }
         var value = new KeyBuilder().int1(IN_KEY).int4(suffix.length).toByteArray();
-        return new Entry(sink.raw(suffix).toByteArray(), value, false);
+        return new Entry(checked(sink.raw(suffix)), value, false);
+    }
+
+    /// Returns a key that is to be stored or locked, or throws 54000 if it is too large.
+    byte[] checked(KeyBuilder key) {
+        if (key.length() > KEY_BYTES_MAX) {
+            throw new SqlException(
+                            SqlState.PROGRAM_LIMIT_EXCEEDED,
+                            "index row requires %d bytes, maximum size is %d"
+                                    .formatted(key.length(), KEY_BYTES_MAX))
+                    .withHint("Consider an index on an MD5 hash of the value.");
+        }
+        return key.toByteArray();
     }
 
     /// An index entry. `isUnique`: no other row may have this key.

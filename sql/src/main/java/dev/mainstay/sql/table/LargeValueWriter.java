@@ -68,13 +68,20 @@ final class LargeValueWriter implements LargeValueSink {
     /// @param now what [#keepUnchanged] has returned, or null if the row was deleted
     void deleteUnused(@Nullable Object[] before, @Nullable Object @Nullable [] now) {
         for (int i = 0; i < before.length; i++) {
-            if (before[i] instanceof LargeValue old && (now == null || !old.equals(now[i]))) {
-                var reference = old.reference();
-                for (int chunk = 0; chunk < reference.count(); chunk++) {
-                    Interrupts.check();
-                    transaction.delete(reference.key(chunk));
+            if (before[i] instanceof LargeValue old) {
+                // The row may stay in a queue of triggers or cascades.
+                old.forget();
+                if (now == null || !old.equals(now[i])) {
+                    delete(old.reference());
                 }
             }
+        }
+    }
+
+    private void delete(LargeValue.Reference value) {
+        for (int chunk = 0; chunk < value.count(); chunk++) {
+            Interrupts.check();
+            transaction.delete(value.key(chunk));
         }
     }
 

@@ -30,6 +30,9 @@ final class PrivateRange {
     /// The cost of such a row, beside its bytes.
     private static final int ROW_BYTES = 48;
 
+    /// A command may delete this many times its own size.
+    private static final int DELETED_BYTES_PER_BYTE = 16;
+
     /// The most rows of a run. Short transactions wait while a member writes them to a file.
     private static final int RUN_ROWS = 100_000;
 
@@ -200,7 +203,10 @@ final class PrivateRange {
         private long bytes;
 
         void add(Write write) {
-            long size = size(write);
+            // A member also loads what a command deletes, and refuses the command if that is too
+            // much.
+            var old = write instanceof Write.Delete ? store.record(write.key().bytes()) : null;
+            long size = size(write) + (old == null ? 0 : old.length / DELETED_BYTES_PER_BYTE);
             if (bytes + size > PIECE_BYTES) {
                 send();
             }
