@@ -120,6 +120,43 @@ class LargeValuesTest {
     }
 
     @Test
+    void aTrigger_getsEveryValue_thatItCanReach() {
+        run("insert into t values (1, 0, repeat('a', 300))");
+        run("create function size(t) returns int return length($1.body)");
+        for (var use :
+                List.of(
+                        "length(NEW.Body)",
+                        "length(old.\"body\")",
+                        "length((new).body)",
+                        "size(new.*)",
+                        "length(to_json(old) ->> 'body')",
+                        "(select length(new.body))")) {
+            run(
+"""
+create or replace function measure() returns trigger language plpgsql as $$
+  begin new.n := new.n + %s; return new; end $$;
+create or replace trigger a before update on t for each row execute function measure()
+"""
+                            .formatted(use));
+            assertThat(ask("update t set n = 1 returning n")).as(use).startsWith("301\n");
+        }
+    }
+
+    @Test
+    void aTrigger_thatReturnsTheOldRow_keepsItsValue() {
+        run(
+"""
+insert into t values (1, 0, repeat('a', 300));
+create function veto() returns trigger language plpgsql as 'begin return old; end';
+create trigger a before update on t for each row execute function veto()
+""");
+        var before = chunks();
+        assertThat(ask("update t set body = repeat('b', 99) returning left(body, 1)"))
+                .startsWith("a\n");
+        assertThat(chunks()).isEqualTo(before);
+    }
+
+    @Test
     void aMissingChunk_isReportedAsCorruption() {
         run("insert into t values (1, 0, repeat('a', 999))");
         destroyChunks();

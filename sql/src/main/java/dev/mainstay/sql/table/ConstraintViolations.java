@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.TextSlices;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -139,16 +140,21 @@ final class ConstraintViolations {
         var texts = new ArrayList<String>();
         for (int i = 0; i < types.size(); i++) {
             var value = values[i];
-            var text =
-                    value == null
-                            ? "null"
-                            : types.get(i).codec().format(value, execution.formats());
+            var text = value == null ? "null" : text(types.get(i), value, isCut);
             texts.add(
                     isCut && text.length() > FIELD_LENGTH_MAX
                             ? text.substring(0, FIELD_LENGTH_MAX) + "..."
                             : text);
         }
         return String.join(", ", texts);
+    }
+
+    /// Formats a value, or only the beginning of a large value that will be cut.
+    private String text(PgType type, Object value, boolean isCut) {
+        var slices = isCut ? TextSlices.of(type, value, execution.formats()) : null;
+        return slices == null
+                ? type.codec().format(value, execution.formats())
+                : slices.get().findFirst().orElseThrow();
     }
 
     String schema() {

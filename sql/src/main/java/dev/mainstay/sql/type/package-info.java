@@ -6,7 +6,7 @@
 /// - Codecs: the classes named `…Codec`. Those named `…Literal`, `…Text` and `…Writer` parse and
 ///   print for them, with [BinaryInput], [InputErrors] and [Ascii].
 /// - Operations on values: [Texts], [Floats], [NumericScale], [RangeOrder], [ValueIdentity].
-/// - Memory: [ValueLimit], [ValueSize].
+/// - Memory: [ValueLimit], [ValueSize], [TextSlices].
 /// - Values: the classes in the table below.
 ///
 /// A value is an immutable Java object, or null for SQL's NULL. Its class follows from its type:

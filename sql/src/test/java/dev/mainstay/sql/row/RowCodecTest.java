@@ -6,6 +6,7 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +134,41 @@ class RowCodecTest {
         assertThat(key(Oids.FLOAT8, "-0")).isEqualTo(key(Oids.FLOAT8, "0"));
         assertThat(key(Oids.INTERVAL, "30 days")).isEqualTo(key(Oids.INTERVAL, "1 mon"));
         assertThat(key(Oids.BPCHAR, "a  ")).isEqualTo(key(Oids.BPCHAR, "a"));
+    }
+
+    @Test
+    void aRowWithALargeValue_keepsItsBytes() {
+        var reference = new LargeValue.Reference(0x4001, 7, 4, 2);
+        var sink =
+                new LargeValueSink() {
+                    @Override
+                    public int rowBytesMax() {
+                        return 3;
+                    }
+
+                    @Override
+                    public LargeValue.Reference store(byte[] value) {
+                        return reference;
+                    }
+                };
+        var text = Types.get(Oids.TEXT);
+        var codec = new RowCodec(List.of(text, text), new @Nullable Object[2]);
+        var bytes = codec.encode(new @Nullable Object[] {"abab", "c"}, sink);
+
+        assertThat(HexFormat.of().formatHex(bytes))
+                .isEqualTo(
+                        "020200"
+                                + "29"
+                                + "00004001"
+                                + "0000000000000007"
+                                + "00000004"
+                                + "00000002"
+                                + "0263");
+        assertThat(HexFormat.of().formatHex(reference.key(1)))
+                .isEqualTo("74" + "00000001" + "00004001" + "0000000000000007" + "00000001");
+        LargeValue.Chunks chunks = _ -> ByteBuffer.wrap(new byte[] {'a', 'b'});
+        assertThat(LargeValue.resolve(codec.decode(KEY, bytes, 0, 0, chunks))).isEqualTo("abab");
+        assertThat(codec.decode(KEY, bytes, 0, 1, chunks)).isEqualTo("c");
     }
 
     @Test
