@@ -5,6 +5,7 @@ import dev.mainstay.sql.script.Server;
 import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.MemoryReplica;
 
 /// The whole engine over a store in memory, for scripts to run on.
@@ -15,7 +16,10 @@ final class MemoryServer implements Server {
     private final Sessions sessions;
 
     MemoryServer() {
-        var database = MemoryReplica.database();
+        this(MemoryReplica.database());
+    }
+
+    MemoryServer(Database database) {
         var engine = new SqlEngine(database, new OneNodeCluster());
         sessions = new Sessions(database, new CatalogStore(), engine, 0, MAX_SESSIONS);
     }

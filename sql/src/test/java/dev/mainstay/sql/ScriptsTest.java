@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.script.Player;
 import dev.mainstay.sql.script.Script;
+import dev.mainstay.sql.script.Server;
+import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,8 +28,13 @@ class ScriptsTest {
     }
 
     static void assertPlaysAsRecorded(Path file) throws IOException {
+        assertPlaysAsRecorded(file, MemoryServer::new);
+    }
+
+    private static void assertPlaysAsRecorded(Path file, Supplier<Server> servers)
+            throws IOException {
         var script = Script.read(file);
-        var difference = script.firstDifference(Player.testing(MemoryServer::new).play(script));
+        var difference = script.firstDifference(Player.testing(servers).play(script));
         if (difference.isPresent()) {
             throw new AssertionError(difference.get());
         }
@@ -40,6 +48,13 @@ class ScriptsTest {
     @MethodSource("scripts")
     void answers_areThoseOfPostgres(Path file) throws IOException {
         assertPlaysAsRecorded(file);
+    }
+
+    @Test
+    void answers_stayTheSame_whenEverythingSpills() throws IOException {
+        assertPlaysAsRecorded(
+                RESOURCES.resolve("scripts/dml/large-transactions.txt"),
+                () -> new MemoryServer(new MemoryReplica().newDatabase(4_000)));
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.DeepSize;
 import dev.mainstay.sql.memory.HeapUser;
 import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.spill.TempFileQuota;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,7 @@ final class InterruptScope implements HeapUser.Owner {
 
     private final SessionContext context;
     private final HeapUser heap;
+    private final TempFileQuota files;
     private final Runnable handler = this::handleInterrupts;
 
     /// Objects that the running statement references only from its stack; see [#hold].
@@ -31,6 +33,7 @@ final class InterruptScope implements HeapUser.Owner {
 
     InterruptScope(SessionContext context) {
         this.context = context;
+        files = new TempFileQuota(() -> context.settings.limits().tempFileKilobytes());
         this.heap = NodeHeap.OF_PROCESS.register(this);
     }
 
@@ -39,12 +42,14 @@ final class InterruptScope implements HeapUser.Owner {
     void run(Runnable work) {
         heap.begin();
         var outer = Interrupts.setHandler(handler);
+        var outerFiles = TempFileQuota.setCurrent(files);
         try {
             work.run();
         } catch (StackOverflowError | OutOfMemoryError e) {
             throw SqlException.of(e);
         } finally {
             Interrupts.setHandler(outer);
+            TempFileQuota.setCurrent(outerFiles);
             held.clear();
         }
         end();
@@ -52,6 +57,9 @@ final class InterruptScope implements HeapUser.Owner {
 
     void end() {
         heap.end();
+        if (context.block.begun() == null && context.portals.isEmpty()) {
+            files.closeLeftovers();
+        }
     }
 
     /// Like [#run], for work that counts as one statement for cancellation and timeout.
@@ -156,5 +164,6 @@ final class InterruptScope implements HeapUser.Owner {
 
     void close() {
         heap.close();
+        files.closeLeftovers();
     }
 }

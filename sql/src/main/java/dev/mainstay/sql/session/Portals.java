@@ -160,6 +160,10 @@ final class Portals {
         }
     }
 
+    boolean isEmpty() {
+        return byName.isEmpty();
+    }
+
     List<Backend.Cursor> all() {
         return byName.values().stream()
                 .filter(portal -> !portal.name.isEmpty())

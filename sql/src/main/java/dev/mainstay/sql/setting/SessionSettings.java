@@ -335,6 +335,7 @@ public final class SessionSettings {
             long idleSessionMillis,
             long idleInTransactionMillis,
             long workMemoryBytes,
+            long tempFileKilobytes,
             String planner,
             String planCacheMode,
             Formats texts) {}
@@ -350,6 +351,7 @@ public final class SessionSettings {
                             number("idle_session_timeout"),
                             number("idle_in_transaction_session_timeout"),
                             number("work_mem") * KILOBYTE,
+                            number("temp_file_limit"),
                             planner(),
                             get("plan_cache_mode"),
                             texts());

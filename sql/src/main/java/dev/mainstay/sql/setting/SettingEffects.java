@@ -46,6 +46,7 @@ final class SettingEffects {
                     "tcp_keepalives_count",
                     "tcp_keepalives_idle",
                     "tcp_keepalives_interval",
+                    "temp_file_limit",
                     "transaction_deferrable",
                     "transaction_isolation",
                     "transaction_read_only",
@@ -67,7 +68,6 @@ final class SettingEffects {
                     Map.entry("session_preload_libraries", ""),
                     Map.entry("standard_conforming_strings", "on"),
                     Map.entry("tcp_user_timeout", "0"),
-                    Map.entry("temp_file_limit", "-1"),
                     Map.entry("timezone_abbreviations", "Default"),
                     Map.entry("transform_null_equals", "off"));
 

@@ -131,13 +131,6 @@ public final class TempFile implements AutoCloseable {
         }
     }
 
-    /// Forgets the bytes from an offset on. Later writes reuse their space.
-    public synchronized void truncate(long offset) {
-        assert offset <= size : offset + " is beyond " + size;
-        refund(size - offset);
-        size = offset;
-    }
-
     private RandomAccessFile seek(long offset) throws IOException {
         if (isClosed) {
             throw new IOException("the file is closed");
@@ -145,6 +138,9 @@ public final class TempFile implements AutoCloseable {
         if (file == null) {
             file = create();
             pointer = 0;
+            if (quota != null) {
+                quota.opened(this);
+            }
         }
         boolean isThere = pointer == offset;
         pointer = -1;
@@ -173,7 +169,11 @@ public final class TempFile implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
-        truncate(0);
+        refund(size);
+        size = 0;
+        if (quota != null) {
+            quota.closed(this);
+        }
         try {
             if (file != null) {
                 file.close();

@@ -2,6 +2,8 @@ package dev.mainstay.sql.spill;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +16,7 @@ public final class TempFileQuota {
 
     private final LongSupplier limitKilobytes;
     private final AtomicLong used = new AtomicLong();
+    private final Set<TempFile> open = ConcurrentHashMap.newKeySet();
 
     /// @param limitKilobytes supplies a negative number for no limit
     public TempFileQuota(LongSupplier limitKilobytes) {
@@ -29,6 +32,22 @@ public final class TempFileQuota {
 
     static @Nullable TempFileQuota current() {
         return CURRENT.get();
+    }
+
+    /// Closes the files that a failed statement has left open. The session must have neither a
+    /// transaction nor a portal.
+    public void closeLeftovers() {
+        if (!open.isEmpty()) {
+            open.forEach(TempFile::close);
+        }
+    }
+
+    void opened(TempFile file) {
+        open.add(file);
+    }
+
+    void closed(TempFile file) {
+        open.remove(file);
     }
 
     void charge(long bytes) {

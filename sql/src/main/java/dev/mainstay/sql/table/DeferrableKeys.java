@@ -7,6 +7,9 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.table.EventQueue.Action;
+import dev.mainstay.sql.table.EventQueue.Identity;
+import dev.mainstay.sql.table.EventQueue.Kind;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -38,7 +41,9 @@ final class DeferrableKeys {
             var _ = execution.transaction().lock(prefix, RowLockMode.UPDATE, LockWait.NEVER);
             // The table may be altered while the check waits, since that leaves these entries as
             // they are.
-            checks.queueCheck(constraint(keys.index()), 0, () -> check(keys, values));
+            var constraint = constraint(keys.index());
+            var identity = new Identity(Kind.UNIQUE_CHECK, constraint.oid(), layout);
+            checks.queueCheck(constraint, 0, new Action(identity, key -> check(keys, key)), values);
         }
     }
 

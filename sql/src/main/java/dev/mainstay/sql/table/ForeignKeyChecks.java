@@ -8,16 +8,19 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.row.LargeValue;
-import dev.mainstay.sql.txn.RowLockMode;
+import dev.mainstay.sql.table.EventQueue.Action;
+import dev.mainstay.sql.table.EventQueue.Identity;
+import dev.mainstay.sql.table.EventQueue.Kind;
+import dev.mainstay.sql.txn.DeferredChecks;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,11 +37,11 @@ final class ForeignKeyChecks {
     private final RowNumbers numbers;
     private final Map<Integer, TableForeignKeys> foreignKeys = new HashMap<>();
     private final Map<Integer, TableWriter> writers = new HashMap<>();
-    private final Deque<Runnable> queuedChecks = new ArrayDeque<>();
+    private final EventQueue queuedChecks;
     final KeyConversion conversion;
     private final Map<Integer, TableTriggers.StatementState> triggerStates = new HashMap<>();
 
-    private final Deque<Runnable> triggers = new ArrayDeque<>();
+    private final EventQueue triggers;
     private final ParentCheck parents;
     private final ReferentialActions children;
     private final CurrentTables currentTables;
@@ -54,6 +57,8 @@ final class ForeignKeyChecks {
         this.execution = execution;
         this.layouts = layouts;
         this.numbers = numbers;
+        queuedChecks = new EventQueue(execution);
+        triggers = new EventQueue(execution);
         conversion = new KeyConversion(execution);
         parents = new ParentCheck(execution, this, true);
         children = new ReferentialActions(execution, this);
@@ -149,10 +154,9 @@ final class ForeignKeyChecks {
         @Nullable Object[] values = values(constraint.columns(), row);
         if (parents.isNeeded(constraint, layout, values)) {
             lockForLookup(Objects.requireNonNull(constraint.foreign()).table());
-            queueCheck(
-                    constraint,
-                    layout.table().oid(),
-                    () -> checkParent(constraint, layout, values));
+            var identity = new Identity(Kind.PARENT_CHECK, constraint.oid(), layout);
+            var check = new Action(identity, key -> checkParent(constraint, layout, key));
+            queueCheck(constraint, layout.table().oid(), check, values);
         }
     }
 
@@ -212,37 +216,65 @@ final class ForeignKeyChecks {
         ForeignKeyAction action =
                 now == null ? foreign(reference).onDelete() : foreign(reference).onUpdate();
         if (action == ForeignKeyAction.NO_ACTION) {
-            queueCheck(
-                    reference.constraint,
-                    parent.table().oid(),
-                    childCheck(parent, reference, key, true));
+            var check = childCheck(parent, reference, true);
+            queueCheck(reference.constraint, parent.table().oid(), check, key);
         } else if (action == ForeignKeyAction.RESTRICT) {
-            queuedChecks.add(childCheck(parent, reference, key, false));
+            queuedChecks.add(childCheck(parent, reference, false), key);
         } else {
-            queuedChecks.add(
-                    unlessDropped(reference, still -> runAction(parent, still, key, now, action)));
+            queueAction(parent, reference, key, now, action);
             if (action == ForeignKeyAction.SET_DEFAULT) {
                 // A child whose default equals the removed key still refers to that key.
-                queuedChecks.add(childCheck(parent, reference, key, true));
+                queuedChecks.add(childCheck(parent, reference, true), key);
             }
         }
     }
 
-    private Runnable childCheck(
-            TableLayout parent, Reference reference, @Nullable Object[] key, boolean isLenient) {
+    private Action childCheck(TableLayout parent, Reference reference, boolean isLenient) {
         return unlessDropped(
-                reference, still -> children.checkNoChildren(parent, still, key, isLenient));
+                isLenient ? Kind.CHILD_CHECK : Kind.RESTRICT_CHECK,
+                parent,
+                reference,
+                (still, key) -> children.checkNoChildren(parent, still, key, isLenient));
+    }
+
+    private void queueAction(
+            TableLayout parent,
+            Reference reference,
+            @Nullable Object[] key,
+            @Nullable Object @Nullable [] now,
+            ForeignKeyAction action) {
+        if (now == null) {
+            BiConsumer<Reference, @Nullable Object[]> onDelete =
+                    (still, old) -> runAction(parent, still, old, null, action);
+            queuedChecks.add(unlessDropped(Kind.ON_DELETE, parent, reference, onDelete), key);
+            return;
+        }
+        int width = key.length;
+        BiConsumer<Reference, @Nullable Object[]> onUpdate =
+                (still, both) -> {
+                    @Nullable Object[] fresh = Arrays.copyOfRange(both, width, both.length);
+                    runAction(parent, still, Arrays.copyOf(both, width), fresh, action);
+                };
+        @Nullable Object[] keys = Arrays.copyOf(key, 2 * width);
+        System.arraycopy(now, 0, keys, width, width);
+        queuedChecks.add(unlessDropped(Kind.ON_UPDATE, parent, reference, onUpdate), keys);
     }
 
     /// Wraps an action so that it sees the current child table, and is skipped if the foreign key
     /// has been dropped by then.
-    private Runnable unlessDropped(Reference reference, Consumer<Reference> action) {
-        return () -> {
-            var still = currentTables.find(reference.child.oid(), reference.constraint);
-            if (still != null) {
-                action.accept(still);
-            }
-        };
+    private Action unlessDropped(
+            Kind kind,
+            TableLayout parent,
+            Reference reference,
+            BiConsumer<Reference, @Nullable Object[]> action) {
+        return new Action(
+                new Identity(kind, reference.constraint.oid(), parent),
+                arguments -> {
+                    var still = currentTables.find(reference.child.oid(), reference.constraint);
+                    if (still != null) {
+                        action.accept(still, arguments);
+                    }
+                });
     }
 
     private void runAction(
@@ -259,8 +291,7 @@ final class ForeignKeyChecks {
     boolean isReferredTo(Relation child, Constraint constraint, @Nullable Object[] values) {
         // The table may have lost an index meanwhile.
         var now = Objects.requireNonNull(currentTables.find(child.oid()));
-        return !children.find(new Reference(now, constraint), values, RowLockMode.KEY_SHARE)
-                .isEmpty();
+        return children.exist(new Reference(now, constraint), values);
     }
 
     static Relation.ForeignKey foreign(Reference reference) {
@@ -275,7 +306,7 @@ final class ForeignKeyChecks {
     /// deferred.
     ///
     /// @param table the table that must not be altered while the check waits; 0 for none
-    void queueCheck(Constraint constraint, int table, Runnable check) {
+    void queueCheck(Constraint constraint, int table, Action check, @Nullable Object[] key) {
         boolean isDeferred =
                 constraint.isDeferrable()
                         && execution
@@ -283,15 +314,31 @@ final class ForeignKeyChecks {
                                 .deferred()
                                 .isDeferred(constraint.oid(), constraint.isDeferred());
         if (isDeferred) {
-            Runnable anew =
-                    () -> {
+            Consumer<@Nullable Object[]> anew =
+                    arguments -> {
                         parents.clearCache();
-                        check.run();
+                        check.body().accept(arguments);
                     };
-            execution.transaction().deferred().add(constraint.oid(), table, anew);
+            defer(check.identity(), table, anew, key);
         } else {
-            queuedChecks.add(check);
+            queuedChecks.add(check, key);
         }
+    }
+
+    private void defer(
+            Identity identity,
+            int table,
+            Consumer<@Nullable Object[]> body,
+            @Nullable Object[] arguments) {
+        var transaction = execution.transaction();
+        var check = new DeferredChecks.Check(identity.oid(), table, body);
+        transaction
+                .deferred()
+                .add(
+                        identity,
+                        check,
+                        arguments,
+                        () -> new EventQueue.DeferredLog(EventQueue.newStore(transaction)));
     }
 
     /// Runs the queued checks and actions, then the AFTER triggers. A referential action may write
@@ -306,14 +353,11 @@ final class ForeignKeyChecks {
         transaction.tables().endWriting(this);
     }
 
-    private void runAll(Deque<Runnable> waiting) {
-        for (var next = waiting.poll(); next != null; next = waiting.poll()) {
-            execution.checkCancelled();
-            try {
-                next.run();
-            } catch (SqlException e) {
-                throw execution.transaction().writerLocks().inOrder(e);
-            }
+    private void runAll(EventQueue waiting) {
+        try {
+            waiting.runAll();
+        } catch (SqlException e) {
+            throw execution.transaction().writerLocks().inOrder(e);
         }
     }
 
@@ -327,17 +371,13 @@ final class ForeignKeyChecks {
                         execution,
                         this,
                         triggerStates.computeIfAbsent(
-                                table.oid(), _ -> new TableTriggers.StatementState()));
-    }
-
-    /// Removes a trigger call from the queue.
-    void cancelTrigger(Runnable call) {
-        triggers.removeLastOccurrence(call);
+                                table.oid(), _ -> new TableTriggers.StatementState(execution)));
     }
 
     /// Queues an AFTER trigger. It runs behind the statement's foreign key checks, or before the
     /// commit if it is deferred.
-    void queueTrigger(Relation table, Relation.Trigger trigger, Runnable call) {
+    void queueTrigger(
+            Relation table, Relation.Trigger trigger, Action call, @Nullable Object[] arguments) {
         boolean isDeferred =
                 trigger.isDeferrable()
                         && execution
@@ -346,17 +386,17 @@ final class ForeignKeyChecks {
                                 .isDeferred(trigger.oid(), trigger.isDeferred());
         if (isDeferred) {
             execution.env().session().backend().checkNotRestricted("fire deferred trigger");
-            Runnable unlessDropped =
-                    () -> {
+            Consumer<@Nullable Object[]> unlessDropped =
+                    rows -> {
                         if (currentTables.hasTrigger(table.oid(), trigger.oid())) {
-                            call.run();
+                            call.body().accept(rows);
                         }
                     };
-            execution.transaction().deferred().add(trigger.oid(), table.oid(), unlessDropped);
+            defer(call.identity(), table.oid(), unlessDropped, arguments);
         } else {
             // The table must not be altered until then, even if the statement does not name it.
             execution.transaction().tables().beginWriting(this, table.oid());
-            triggers.add(call);
+            triggers.add(call, arguments);
         }
     }
 

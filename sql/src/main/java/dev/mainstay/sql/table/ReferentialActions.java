@@ -5,20 +5,21 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.execute.store.RowStore;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.LargeValue;
+import dev.mainstay.sql.spill.SpillMap;
+import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.StoredRow;
-import dev.mainstay.statemachine.mvcc.Key;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,7 @@ final class ReferentialActions {
         if (isLenient && parentExists(parent, reference, key)) {
             return;
         }
-        if (find(parent, reference, key, RowLockMode.KEY_SHARE).isEmpty()) {
+        if (!visit(parent, reference, key, RowLockMode.KEY_SHARE, _ -> {})) {
             return;
         }
         var constraint = reference.constraint();
@@ -121,31 +122,32 @@ final class ReferentialActions {
         }
         var strength =
                 event == TriggerEvent.DELETE ? RowLockMode.UPDATE : RowLockMode.NO_KEY_UPDATE;
-        for (var child : find(parent, reference, key, strength)) {
-            execution.checkCancelled();
-            if (event == TriggerEvent.DELETE) {
-                if (prepare(writer, TriggerEvent.DELETE, child, null)) {
-                    writer.delete(child.key, child.row);
-                }
-                continue;
-            }
-            @Nullable Object[] row = child.row.clone();
-            for (int i = 0; i < columns.size(); i++) {
-                int column = columns.get(i);
-                if (action == ForeignKeyAction.CASCADE && now != null) {
-                    row[column - 1] = assigned(parent, reference, i, now[i]);
-                } else if (isSet(reference, column)) {
-                    row[column - 1] =
-                            action == ForeignKeyAction.SET_NULL
-                                    ? null
-                                    : defaultOf(reference, column);
-                }
-            }
-            if (prepare(writer, TriggerEvent.UPDATE, child, row)) {
-                writer.complete(row);
-                writer.update(child.key, child.row, row);
-            }
-        }
+        Consumer<Child> change =
+                child -> {
+                    if (event == TriggerEvent.DELETE) {
+                        if (prepare(writer, TriggerEvent.DELETE, child, null)) {
+                            writer.delete(child.key, child.row);
+                        }
+                        return;
+                    }
+                    @Nullable Object[] row = child.row.clone();
+                    for (int i = 0; i < columns.size(); i++) {
+                        int column = columns.get(i);
+                        if (action == ForeignKeyAction.CASCADE && now != null) {
+                            row[column - 1] = assigned(parent, reference, i, now[i]);
+                        } else if (isSet(reference, column)) {
+                            row[column - 1] =
+                                    action == ForeignKeyAction.SET_NULL
+                                            ? null
+                                            : defaultOf(reference, column);
+                        }
+                    }
+                    if (prepare(writer, TriggerEvent.UPDATE, child, row)) {
+                        writer.complete(row);
+                        writer.update(child.key, child.row, row);
+                    }
+                };
+        visit(parent, reference, key, strength, change);
         if (writer.triggers != null) {
             writer.triggers.queueAfterStatement(event);
         }
@@ -201,9 +203,14 @@ final class ReferentialActions {
         return only.isEmpty() || only.contains(column);
     }
 
-    /// Finds and locks the children of a key that is given in the parent's types.
-    private List<Child> find(
-            TableLayout parent, Reference reference, @Nullable Object[] key, RowLockMode strength) {
+    /// Locks and visits the children of a key that is given in the parent's types. Returns false if
+    /// there is none.
+    private boolean visit(
+            TableLayout parent,
+            Reference reference,
+            @Nullable Object[] key,
+            RowLockMode strength,
+            Consumer<Child> action) {
         var layout = keys.layout(reference.child());
         var own = reference.constraint().columns();
         var referred = ForeignKeyChecks.foreign(reference).columns();
@@ -218,9 +225,20 @@ final class ReferentialActions {
             hasAll &= sought[i] != null;
         }
         if (isOneToOne) {
-            return hasAll ? find(reference, sought, strength) : List.of();
+            return hasAll
+                    && visit(
+                            reference,
+                            sought,
+                            row -> refers(layout, reference, row, sought),
+                            strength,
+                            action);
         }
-        return find(reference, null, row -> equals(parent, layout, reference, row, key), strength);
+        return visit(
+                reference,
+                null,
+                row -> equals(parent, layout, reference, row, key),
+                strength,
+                action);
     }
 
     private boolean equals(
@@ -245,22 +263,29 @@ final class ReferentialActions {
         return true;
     }
 
-    /// Finds and locks the children of a key that is given in the child's types.
-    List<Child> find(Reference reference, @Nullable Object[] key, RowLockMode strength) {
+    /// Returns whether a key that is given in the child's types has a child, and locks that child.
+    boolean exist(Reference reference, @Nullable Object[] key) {
         var layout = keys.layout(reference.child());
-        return find(reference, key, row -> refers(layout, reference, row, key), strength);
+        return visit(
+                reference,
+                key,
+                row -> refers(layout, reference, row, key),
+                RowLockMode.KEY_SHARE,
+                _ -> {});
     }
 
-    /// Finds and locks the newest versions of the children.
+    /// Locks all children, and then visits the versions that were locked. Returns false if there is
+    /// no child.
     ///
     /// @param key the values to look up in an index, or null to scan the table
     /// @param strength with KEY_SHARE, which only asks whether a child exists, at most one is
-    ///   returned
-    private List<Child> find(
+    ///   visited
+    private boolean visit(
             Reference reference,
             @Nullable Object @Nullable [] key,
             Predicate<@Nullable Object[]> test,
-            RowLockMode strength) {
+            RowLockMode strength,
+            Consumer<Child> action) {
         var layout = keys.layout(reference.child());
         var index = key == null ? null : index(layout, reference.constraint().columns());
         byte[] from;
@@ -278,40 +303,73 @@ final class ReferentialActions {
         // The range need not join the read set, because a transaction that adds a child locks its
         // parent. If a candidate is gone once it is locked, scan again: it may have moved, or more
         // may follow it.
-        var gone = new HashSet<Key>();
-        int atMost = strength == RowLockMode.KEY_SHARE ? 1 : Integer.MAX_VALUE;
-        while (true) {
-            var candidates = candidates(layout, index, from, test, gone, atMost);
-            var found = new ArrayList<Child>();
-            for (var candidate : candidates) {
-                transaction.lock(candidate, strength, LockWait.BLOCK);
-                var now = read(layout, candidate);
-                if (now != null && test.test(now.row)) {
-                    if (strength != RowLockMode.KEY_SHARE) {
-                        transaction.readSet().expectRevision(now.key, now.stored.revision());
-                    }
-                    found.add(now);
-                } else {
-                    gone.add(Key.wrap(candidate));
-                }
+        long atMost = strength == RowLockMode.KEY_SHARE ? 1 : Long.MAX_VALUE;
+        try (var gone = new SpillMap(transaction.collectionLimit(), TempFile::ofSession);
+                var candidates = EventQueue.newStore(transaction);
+                var found = EventQueue.newStore(transaction)) {
+            do {
+                candidates.clear();
+                found.clear();
+                addCandidates(layout, index, from, test, gone, atMost, candidates);
+                lockAll(layout, candidates, test, strength, found, gone);
+            } while (found.size() < candidates.size());
+            var children = found.read();
+            for (var child = children.next(); child != null; child = children.next()) {
+                execution.checkCancelled();
+                action.accept(unpack(layout, child));
             }
-            if (found.size() == candidates.size()) {
-                return found;
-            }
+            return found.size() > 0;
         }
     }
 
-    /// Returns the keys of the children in the newest state, without locking them.
+    /// Locks the candidates, and adds each to `found` if it is still a child, and else to `gone`.
+    private void lockAll(
+            TableLayout layout,
+            RowStore candidates,
+            Predicate<@Nullable Object[]> test,
+            RowLockMode strength,
+            RowStore found,
+            SpillMap gone) {
+        var transaction = execution.transaction();
+        var reader = candidates.read();
+        for (var candidate = reader.next(); candidate != null; candidate = reader.next()) {
+            execution.checkCancelled();
+            var key = (byte[]) Objects.requireNonNull(candidate[0]);
+            transaction.lock(key, strength, LockWait.BLOCK);
+            var now = transaction.getNewest(key);
+            if (now == null || !test.test(decode(layout, key, now.value(), now.offset()))) {
+                gone.put(key, 0, null);
+                continue;
+            }
+            if (strength != RowLockMode.KEY_SHARE) {
+                transaction.readSet().expectRevision(key, now.revision());
+            }
+            found.add(new Object[] {key, now.value(), now.offset(), now.revision()});
+        }
+    }
+
+    private Child unpack(TableLayout layout, @Nullable Object[] packed) {
+        if (packed[0] instanceof byte[] key
+                && packed[1] instanceof byte[] value
+                && packed[2] instanceof Integer offset
+                && packed[3] instanceof Long revision) {
+            var stored = new StoredRow(value, offset, revision);
+            return new Child(key, stored, decode(layout, key, value, offset));
+        }
+        throw new AssertionError("not a child");
+    }
+
+    /// Adds the keys of the children in the newest state, without locking them.
     ///
     /// @param from the prefix of their entries in `index`, or of all rows
-    private List<byte[]> candidates(
+    private void addCandidates(
             TableLayout layout,
             @Nullable IndexKeys index,
             byte[] from,
             Predicate<@Nullable Object[]> test,
-            Set<Key> except,
-            int atMost) {
-        var found = new ArrayList<byte[]>();
+            SpillMap except,
+            long atMost,
+            RowStore found) {
         try (var rows = execution.transaction().scanNewest(from, IndexKeys.endOfPrefix(from))) {
             while (found.size() < atMost && rows.next()) {
                 execution.checkCancelled();
@@ -326,19 +384,11 @@ final class ReferentialActions {
                 boolean refers =
                         index != null
                                 || test.test(decode(layout, key, rows.value(), rows.valueOffset()));
-                if (refers && !except.contains(Key.wrap(key))) {
-                    found.add(key);
+                if (refers && except.findTag(key, SpillMap.NEWEST) == SpillMap.NO_TAG) {
+                    found.add(new Object[] {key});
                 }
             }
         }
-        return found;
-    }
-
-    private @Nullable Child read(TableLayout layout, byte[] key) {
-        var row = execution.transaction().getNewest(key);
-        return row == null
-                ? null
-                : new Child(key, row, decode(layout, key, row.value(), row.offset()));
     }
 
     private @Nullable Object[] decode(TableLayout layout, byte[] key, byte[] value, int offset) {

@@ -12,10 +12,13 @@ import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.spill.SpillMap;
+import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.sql.table.EventQueue.Action;
+import dev.mainstay.sql.table.EventQueue.Identity;
+import dev.mainstay.sql.table.EventQueue.Kind;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.TypeNames;
-import dev.mainstay.sql.type.ValueSize;
-import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -23,7 +26,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Fires the triggers of one table for one plan step that writes to it; PostgreSQL's counterpart is
@@ -53,27 +58,35 @@ final class TableTriggers {
     ///
     /// @param changes the transition tables by event, if a trigger wants them
     /// @param entered the events whose BEFORE STATEMENT triggers have fired
-    /// @param ends the queued AFTER STATEMENT triggers, by event
+    /// @param ends how often the AFTER STATEMENT triggers of each event were queued. Only the calls
+    ///   that were queued last run
     /// @param written the keys that the statement itself has written or deleted
     record StatementState(
             Map<TriggerEvent, TransitionRows> changes,
             Set<TriggerEvent> entered,
-            Map<TriggerEvent, List<Runnable>> ends,
-            Set<Key> written) {
+            Map<TriggerEvent, Long> ends,
+            SpillMap written) {
 
-        StatementState() {
-            this(new HashMap<>(), new HashSet<>(), new HashMap<>(), new HashSet<>());
+        StatementState(Execution execution) {
+            this(
+                    new HashMap<>(),
+                    new HashSet<>(),
+                    new HashMap<>(),
+                    new SpillMap(execution.transaction().collectionLimit(), TempFile::ofSession));
+            execution.onClose(written::close);
         }
     }
 
     void wrote(byte[] key) {
-        statementState.written.add(Key.wrap(key));
+        if (statementState.written.findOnHeap(key, SpillMap.NEWEST) == null) {
+            statementState.written.put(key, 0, null);
+        }
     }
 
     /// Throws 27000 if an already modified row was changed by a trigger and not by the statement
     /// itself.
     void checkSelfModified(byte[] key) {
-        if (!statementState.written.contains(Key.wrap(key))) {
+        if (statementState.written.findTag(key, SpillMap.NEWEST) == SpillMap.NO_TAG) {
             throw TableWriter.changedByTrigger(TriggerEvent.UPDATE);
         }
     }
@@ -131,9 +144,7 @@ final class TableTriggers {
     }
 
     void queueAfterStatement(TriggerEvent event) {
-        var calls = statementState.ends.computeIfAbsent(event, _ -> new ArrayList<>());
-        calls.forEach(checks::cancelTrigger);
-        calls.clear();
+        statementState.ends.merge(event, 1L, Long::sum);
         statement(event, false);
     }
 
@@ -316,13 +327,33 @@ final class TableTriggers {
                     before == null ? null : ScanProjection.record(layout, before, enabled.columns);
             var fresh = now == null ? null : ScanProjection.record(layout, now, enabled.columns);
             if (holds(enabled, old, fresh)) {
-                execution.memory().reserve(ValueSize.of(old) + ValueSize.of(fresh));
-                checks.queueTrigger(
-                        table,
-                        trigger,
-                        () -> calls.call(table, trigger, event, old, fresh, changed));
+                Consumer<@Nullable Object[]> call =
+                        rows ->
+                                calls.call(
+                                        table,
+                                        trigger,
+                                        event,
+                                        (PgRecord) rows[0],
+                                        (PgRecord) rows[1],
+                                        changed);
+                queue(trigger, event, call, old, fresh);
             }
         }
+    }
+
+    private void queue(
+            Trigger trigger,
+            TriggerEvent event,
+            Consumer<@Nullable Object[]> call,
+            @Nullable Object... arguments) {
+        var kind =
+                switch (event) {
+                    case INSERT -> Kind.ON_INSERT;
+                    case UPDATE -> Kind.ON_UPDATE;
+                    case DELETE, TRUNCATE -> Kind.ON_DELETE;
+                };
+        var action = new Action(new Identity(kind, trigger.oid(), layout), call);
+        checks.queueTrigger(table, trigger, action, arguments);
     }
 
     private @Nullable TransitionRows transitionRows(TriggerEvent event) {
@@ -352,9 +383,13 @@ final class TableTriggers {
                 calls.call(table, trigger, event, null, null, null);
             } else {
                 var changed = transitionRows(event);
-                Runnable call = () -> calls.call(table, trigger, event, null, null, changed);
-                statementState.ends.computeIfAbsent(event, _ -> new ArrayList<>()).add(call);
-                checks.queueTrigger(table, trigger, call);
+                Consumer<@Nullable Object[]> call =
+                        turn -> {
+                            if (Objects.equals(turn[0], statementState.ends.get(event))) {
+                                calls.call(table, trigger, event, null, null, changed);
+                            }
+                        };
+                queue(trigger, event, call, statementState.ends.get(event));
             }
         }
     }

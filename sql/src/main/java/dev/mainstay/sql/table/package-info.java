@@ -12,7 +12,7 @@
 ///   [TableWriter].
 /// - Constraints: [ForeignKeyChecks], [ParentCheck], [ReferentialActions], [KeyConversion],
 ///   [DeferrableKeys], [ConstraintViolations], [CurrentTables].
-/// - Triggers: [TableTriggers], [TransitionRows], [TriggerColumns].
+/// - Triggers: [TableTriggers], [TransitionRows], [EventQueue], [TriggerColumns].
 /// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader], [IndexBuild], [KeySorter].
 /// - For concurrent index builds: [InvalidIndex], [IndexValidation].
 /// - For ANALYZE: [RowSampler], [ModifiedRowCounts].

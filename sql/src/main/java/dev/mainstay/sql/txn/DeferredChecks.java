@@ -1,30 +1,88 @@
 package dev.mainstay.sql.txn;
 
-import java.util.ArrayList;
+import dev.mainstay.sql.error.Interrupts;
+import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The constraint checks that are deferred to the end of a transaction, and the modes chosen by SET
 /// CONSTRAINTS. Not thread-safe.
+///
+/// Each queued event is a row of a [Log], which may spill: the arguments, followed by the [Check].
+/// The log only grows, and the queue is a list of its segments.
 public final class DeferredChecks {
 
+    /// One instance of each check, so that events keep no statement alive but the first.
+    private final Map<Object, Check> checks = new HashMap<>();
+
+    private @Nullable Log log;
     private State now = new State(null, Map.of(), null);
+
+    /// What runs for each event of one constraint or trigger.
+    ///
+    /// @param table a table that must not be altered until the check has run; 0 for none
+    public record Check(int constraint, int table, Consumer<@Nullable Object[]> action) {}
+
+    /// Rows in the order of their addition.
+    public interface Log {
+
+        /// Returns the position of the next row.
+        long end();
+
+        void add(@Nullable Object[] row);
+
+        /// Visits the rows between two positions. The action may add rows.
+        void forEach(long from, long to, Consumer<@Nullable Object[]> action);
+
+        void close();
+    }
 
     /// Immutable, so that rolling back to a savepoint restores the checks that ran after it: the
     /// rows that satisfied them may be rolled back too.
-    record State(@Nullable Deferred newest, Map<Integer, Boolean> named, @Nullable Boolean all) {}
+    record State(@Nullable Segment newest, Map<Integer, Boolean> named, @Nullable Boolean all) {}
 
-    record Deferred(int constraint, int table, Runnable check, @Nullable Deferred before) {}
+    /// Consecutive events of the log.
+    ///
+    /// @param tables the tables of these events and of all events before them
+    record Segment(long from, long to, Set<Integer> tables, @Nullable Segment before) {}
 
     /// Queues a check to run just before the commit, or when the constraint becomes immediate.
     /// Rolling back to an earlier savepoint discards it.
     ///
-    /// @param table a table that must not be altered until the check has run; 0 for none
-    public void add(int constraint, int table, Runnable check) {
-        now = new State(new Deferred(constraint, table, check, now.newest), now.named, now.all);
+    /// @param identity equal for checks that do the same with the same arguments
+    /// @param logs creates the log for the transaction's first event
+    public void add(
+            Object identity, Check check, @Nullable Object[] arguments, Supplier<Log> logs) {
+        log = log == null ? logs.get() : log;
+        @Nullable Object[] event = Arrays.copyOf(arguments, arguments.length + 1);
+        event[arguments.length] = checks.computeIfAbsent(identity, _ -> check);
+        now = new State(append(now.newest, event), now.named, now.all);
+    }
+
+    private Segment append(@Nullable Segment last, @Nullable Object[] event) {
+        var events = Objects.requireNonNull(log);
+        long from = events.end();
+        events.add(event);
+        var tables = last == null ? Set.<Integer>of() : last.tables;
+        if (!tables.contains(check(event).table)) {
+            tables = new HashSet<>(tables);
+            tables.add(check(event).table);
+        }
+        return last != null && last.to == from
+                ? new Segment(last.from, events.end(), tables, last.before)
+                : new Segment(from, events.end(), tables, last);
+    }
+
+    private static Check check(@Nullable Object[] event) {
+        return (Check) Objects.requireNonNull(event[event.length - 1]);
     }
 
     public boolean isEmpty() {
@@ -32,12 +90,7 @@ public final class DeferredChecks {
     }
 
     public boolean isPendingFor(int table) {
-        for (var next = now.newest; next != null; next = next.before) {
-            if (next.table == table) {
-                return true;
-            }
-        }
-        return false;
+        return now.newest != null && now.newest.tables.contains(table);
     }
 
     State mark() {
@@ -72,26 +125,50 @@ public final class DeferredChecks {
     /// Runs the queued checks. A failure may drop the others from the queue, because the
     /// transaction can only continue from a savepoint, which restores them.
     private void run(@Nullable Collection<Integer> constraints) {
-        var others = new ArrayList<Deferred>();
-        while (!isEmpty()) {
-            for (var next : takeAll()) {
-                if (constraints == null || constraints.contains(next.constraint)) {
-                    next.check.run();
-                } else {
-                    others.add(next);
-                }
-            }
+        var rounds = new ArrayDeque<Segment>();
+        while (now.newest != null) {
+            rounds.add(now.newest);
+            now = new State(null, now.named, now.all);
+            forEach(
+                    rounds.getLast(),
+                    event -> {
+                        if (constraints == null || constraints.contains(check(event).constraint)) {
+                            check(event).action.accept(Arrays.copyOf(event, event.length - 1));
+                        }
+                    });
         }
-        others.forEach(other -> add(other.constraint, other.table, other.check));
+        if (constraints != null) {
+            Consumer<@Nullable Object[]> keep =
+                    event -> {
+                        if (!constraints.contains(check(event).constraint)) {
+                            now = new State(append(now.newest, event), now.named, now.all);
+                        }
+                    };
+            rounds.forEach(round -> forEach(round, keep));
+        }
     }
 
-    /// Empties the queue and returns its checks, oldest first.
-    private List<Deferred> takeAll() {
-        var taken = new ArrayList<Deferred>();
-        for (var next = now.newest; next != null; next = next.before) {
-            taken.add(next);
+    /// Visits the events of a segment and of those before it, oldest first.
+    private void forEach(Segment newest, Consumer<@Nullable Object[]> action) {
+        var segments = new ArrayDeque<Segment>();
+        for (var segment = newest; segment != null; segment = segment.before) {
+            segments.push(segment);
         }
-        now = new State(null, now.named, now.all);
-        return taken.reversed();
+        for (var segment : segments) {
+            Objects.requireNonNull(log)
+                    .forEach(
+                            segment.from,
+                            segment.to,
+                            event -> {
+                                Interrupts.check();
+                                action.accept(event);
+                            });
+        }
+    }
+
+    void close() {
+        if (log != null) {
+            log.close();
+        }
     }
 }

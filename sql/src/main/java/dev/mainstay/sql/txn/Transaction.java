@@ -84,13 +84,18 @@ public final class Transaction {
         readSet = new ReadSet(store, buffer, privateRanges, heapLimit / 2);
         tables = new TablesInUse(this, store, readSet);
         pendingLocks = new PendingLocks(store, locks);
-        moves = new RowMoves(this, store, privateRanges, heapLimit / 4);
+        moves = new RowMoves(this, store, privateRanges, collectionLimit());
 
         savepoints = new Savepoints(buffer, privateRanges, deferred, moves, readSet, locks, tables);
     }
 
     public ReplicatedStore store() {
         return store;
+    }
+
+    /// Returns the heap bytes at which something that a statement collects for each row spills.
+    public long collectionLimit() {
+        return heapLimit / 4;
     }
 
     public Isolation isolation() {
@@ -483,5 +488,6 @@ public final class Transaction {
         buffer.close();
         readSet.close();
         moves.close();
+        deferred.close();
     }
 }

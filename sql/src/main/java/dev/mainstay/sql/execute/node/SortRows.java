@@ -58,12 +58,7 @@ final class SortRows implements Rows {
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        var rows = sorted;
-        if (rows == null) {
-            rows = sort();
-            sorted = rows;
-        }
-        return rows.next();
+        return (sorted == null ? sort() : sorted).next();
     }
 
     private RowSorter sort() {
@@ -79,6 +74,8 @@ final class SortRows implements Rows {
                         : -1;
         var sorter =
                 new RowSorter(order, execution.memory().work(), wanted, execution::checkCancelled);
+        // Set at once, so that the file is closed if the sort fails.
+        sorted = sorter;
         for (var row = input.next(); row != null; row = input.next()) {
             sorter.add(row);
         }

@@ -67,6 +67,19 @@ public final class RowStore implements AutoCloseable {
         return new Reader();
     }
 
+    /// Returns the position that the next row will have.
+    public long end() {
+        return first.size() + (file == null ? 0 : file.end());
+    }
+
+    /// Reads from a position that [#end] returned.
+    public Reader read(long position) {
+        var reader = new Reader();
+        reader.at = (int) Math.min(position, first.size());
+        reader.rest = file == null ? null : file.read(position - reader.at, file.end());
+        return reader;
+    }
+
     /// A cursor over the rows.
     public final class Reader {
 
@@ -86,6 +99,11 @@ public final class RowStore implements AutoCloseable {
             }
             rest.extend(file.end());
             return rest.next();
+        }
+
+        /// Returns the position of the next row.
+        public long position() {
+            return at + (rest == null ? 0 : rest.offset());
         }
 
         public void rewind() {

@@ -80,6 +80,11 @@ public final class SpillFile implements AutoCloseable {
             return unpacker.row();
         }
 
+        /// Returns the offset of the next row.
+        public long offset() {
+            return at;
+        }
+
         /// Extends the range to rows that were written since.
         public void extend(long newEnd) {
             to = newEnd;

@@ -14,6 +14,7 @@ import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
+import dev.mainstay.sql.type.SpilledElements;
 import dev.mainstay.sql.type.Types;
 import java.util.Arrays;
 import java.util.Collections;
@@ -34,7 +35,7 @@ public final class SeriesFunctions {
                     .rows("generate_series" + suffix + "_int8", (_, a) -> integers(a, v -> v))
                     .rows("generate_series" + suffix + "_numeric", (_, a) -> numerics(a));
         }
-        builtins.rows("array_unnest", (_, a) -> Arrays.asList(array(a[0]).elements()).iterator())
+        builtins.rows("array_unnest", (_, a) -> unnest(array(a[0])))
                 .rows(
                         "generate_subscripts",
                         (_, a) -> subscripts(array(a[0]), int4(a[1]), bool(a[2])))
@@ -42,6 +43,13 @@ public final class SeriesFunctions {
                         "generate_subscripts_nodir",
                         (_, a) -> subscripts(array(a[0]), int4(a[1]), false))
                 .rows("#13208", (_, a) -> numbered(array(a[0])));
+    }
+
+    private static Iterator<@Nullable Object> unnest(PgArray array) {
+        @Nullable Object[] elements = array.elements();
+        return elements.length == 1 && elements[0] instanceof SpilledElements spilled
+                ? spilled.iterator()
+                : Arrays.asList(elements).iterator();
     }
 
     /// Implements `information_schema._pg_expandarray`: returns each element with its position,
