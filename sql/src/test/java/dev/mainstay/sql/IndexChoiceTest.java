@@ -93,7 +93,7 @@ analyze t
     void nullTestsPatternsAndNetworks_boundAnIndex() {
         assertBounded(
                 "gone is not null",
-                "s is null",
+                "(s, b) is null",
                 "s ~ '^s77'",
                 "s ^@ 's77'",
                 "starts_with(s, 's77')",
@@ -128,6 +128,15 @@ analyze t
     }
 
     @Test
+    void condition_reachesTheOperandsOfIntersect() {
+        assertThat(
+                        plan(
+                                "select * from (select id from t intersect select a from t) x where"
+                                        + " id = 5"))
+                .doesNotContain("Seq Scan");
+    }
+
+    @Test
     void orInAJoin_usesIndexes() {
         assertThat(
                         plan(
@@ -143,6 +152,8 @@ analyze t
 
     @Test
     void subqueriesWithoutAnIndex_areHashed() {
+        assertThat(plan("select * from t where b::numeric not in (select id from t)"))
+                .contains("hashed SubPlan");
         assertThat(plan("select * from t where s not in (select s from t)"))
                 .contains("hashed SubPlan");
         assertThat(

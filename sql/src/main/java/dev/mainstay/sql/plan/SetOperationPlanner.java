@@ -51,7 +51,7 @@ final class SetOperationPlanner {
     List<PlanDraft> plan(
             Query.SetOperation operation, List<Expr> targets, List<List<Expr.SortKey>> wanted) {
         var query = level.scope.query;
-        if (query.limit == null && query.offset == null && isUnion(operation)) {
+        if (query.limit == null && query.offset == null && takesConditions(operation)) {
             pushed = level.pushed;
             pushed.forEach(condition -> condition.isTaken = true);
         }
@@ -63,12 +63,12 @@ final class SetOperationPlanner {
                 result.steps(), step -> level.orders.adopt(step, result.orders(), targets));
     }
 
-    /// Returns whether the tree has only UNIONs. Conditions are pushed into no other operation.
-    private static boolean isUnion(Query.SetOperation operation) {
+    /// Returns whether the tree has no EXCEPT, into which PostgreSQL pushes no conditions either.
+    private static boolean takesConditions(Query.SetOperation operation) {
         return !(operation instanceof Query.SetOperation.Node node)
-                || (node.kind() == SetOperator.UNION
-                        && isUnion(node.left())
-                        && isUnion(node.right()));
+                || (node.kind() != SetOperator.EXCEPT
+                        && takesConditions(node.left())
+                        && takesConditions(node.right()));
     }
 
     /// Returns the cheapest plan for all rows of an operand.

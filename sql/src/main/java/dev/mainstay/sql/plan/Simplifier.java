@@ -4,6 +4,7 @@ import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -54,6 +55,15 @@ final class Simplifier {
                             : e;
             case Expr.Collate e -> e.argument();
             case Expr.Coalesce e -> coalesce(e);
+            case Expr.NullTest e when e.isRow() && e.argument() instanceof Expr.Row row ->
+                    conjunction(
+                            ExprTree.map(
+                                    row.fields(),
+                                    field ->
+                                            simplify(
+                                                    context,
+                                                    new Expr.NullTest(
+                                                            field, e.isNot(), false, 0))));
             case Expr.NullTest e ->
                     e.argument() instanceof Expr.Const known && !e.isRow()
                             ? truth((known.value() == null) != e.isNot())

@@ -102,7 +102,7 @@ final class SubPlanPlanner {
 
     private static boolean isCastColumn(Expr expression) {
         var inner = Simplifier.withoutRelabel(expression);
-        if (inner instanceof Expr.FunctionCall call && call.form() == Expr.Form.IMPLICIT_CAST) {
+        if (inner instanceof Expr.FunctionCall call && !call.isVolatile()) {
             return call.arguments().size() == 1 && isCastColumn(call.arguments().getFirst());
         }
         return isColumn(inner);

@@ -17,7 +17,6 @@ import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.StoredRow;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -287,18 +286,12 @@ final class ReferentialActions {
             RowLockMode strength,
             Consumer<Child> action) {
         var layout = keys.layout(reference.child());
-        var index = key == null ? null : index(layout, reference.constraint().columns());
-        byte[] from;
-        if (index == null || key == null) {
-            from = TableLayout.prefix(layout.table().storage());
-        } else {
-            @Nullable Object[] values = new @Nullable Object[key.length];
-            for (int i = 0; i < values.length; i++) {
-                int column = index.index().parts().get(i).column();
-                values[i] = key[reference.constraint().columns().indexOf(column)];
-            }
-            from = index.prefix(new KeyBuilder(), values, values.length).toByteArray();
-        }
+        var columns = reference.constraint().columns();
+        var index = key == null ? null : ForeignKeyIndex.find(layout, columns, execution);
+        var from =
+                index == null || key == null
+                        ? TableLayout.prefix(layout.table().storage())
+                        : index.prefix(key);
         var transaction = execution.transaction();
         // The range need not join the read set, because a transaction that adds a child locks its
         // parent. If a candidate is gone once it is locked, scan again: it may have moved, or more
@@ -364,7 +357,7 @@ final class ReferentialActions {
     /// @param from the prefix of their entries in `index`, or of all rows
     private void addCandidates(
             TableLayout layout,
-            @Nullable IndexKeys index,
+            @Nullable ForeignKeyIndex index,
             byte[] from,
             Predicate<@Nullable Object[]> test,
             SpillMap except,
@@ -373,17 +366,25 @@ final class ReferentialActions {
         try (var rows = execution.transaction().scanNewest(from, IndexKeys.endOfPrefix(from))) {
             while (found.size() < atMost && rows.next()) {
                 execution.checkCancelled();
+                boolean isRow = index == null || index.keys().index().holdsRows();
                 var key =
-                        index == null || index.index().holdsRows()
+                        isRow
                                 ? rows.key()
                                 : IndexKeys.rowKey(
                                         layout.table().storage(),
                                         rows.key(),
                                         rows.value(),
                                         rows.valueOffset());
-                boolean refers =
-                        index != null
-                                || test.test(decode(layout, key, rows.value(), rows.valueOffset()));
+                boolean refers = index != null && index.isComplete();
+                if (!refers && isRow) {
+                    refers = test.test(decode(layout, key, rows.value(), rows.valueOffset()));
+                } else if (!refers) {
+                    var row = execution.transaction().getNewest(key);
+                    // A row that is gone may have moved: as a candidate it causes another scan.
+                    refers =
+                            row == null
+                                    || test.test(decode(layout, key, row.value(), row.offset()));
+                }
                 if (refers && except.findTag(key, SpillMap.NEWEST) == SpillMap.NO_TAG) {
                     found.add(new Object[] {key});
                 }
@@ -410,19 +411,5 @@ final class ReferentialActions {
             }
         }
         return true;
-    }
-
-    /// Returns a valid, non-partial index that begins with the key's columns in any order, or null.
-    private static @Nullable IndexKeys index(TableLayout layout, List<Integer> columns) {
-        for (var index : layout.table().indexes()) {
-            var parts = index.parts();
-            if (index.isValid() && index.predicate() == null && parts.size() >= columns.size()) {
-                var first = parts.subList(0, columns.size());
-                if (columns.stream().allMatch(c -> first.stream().anyMatch(p -> p.column() == c))) {
-                    return layout.keys(index.oid());
-                }
-            }
-        }
-        return null;
     }
 }

@@ -1,0 +1,78 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.catalog.KeyVersions;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.row.KeyBuilder;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The index of a referencing table that finds the children of a key best.
+///
+/// @param columns the columns of the foreign key
+/// @param length how many of the index's first columns belong to the foreign key
+record ForeignKeyIndex(IndexKeys keys, List<Integer> columns, int length) {
+
+    /// Returns the index that begins with the most columns of the key, in any order, or null.
+    static @Nullable ForeignKeyIndex find(
+            TableLayout layout, List<Integer> columns, Execution execution) {
+        ForeignKeyIndex best = null;
+        for (var index : layout.table().indexes()) {
+            int length =
+                    (int)
+                            index.parts().stream()
+                                    .takeWhile(part -> columns.contains(part.column()))
+                                    .count();
+            if (length == 0
+                    || !index.isValid()
+                    || !hasAllChildren(layout.table(), index, columns, execution)) {
+                continue;
+            }
+            var found = new ForeignKeyIndex(layout.keys(index.oid()), columns, length);
+            if (found.isComplete()) {
+                return found;
+            }
+            // A shared first column of the primary key, such as a tenant, is seldom selective.
+            boolean isBetter =
+                    best == null
+                            || length > best.length
+                            || (length == best.length && best.keys.index().holdsRows());
+            if (isBetter && !KeyVersions.isOutdated(index, execution.catalog())) {
+                best = found;
+            }
+        }
+        return best;
+    }
+
+    /// A partial index has all children if it leaves out only the NULLs of a key column.
+    private static boolean hasAllChildren(
+            Relation table, Relation.Index index, List<Integer> columns, Execution execution) {
+        if (index.predicate() == null) {
+            return true;
+        }
+        var rule = execution.env().engine().tableRules().of(table).indexes().get(index.oid());
+        return rule != null
+                && rule.predicate() instanceof Expr.NullTest test
+                && test.isNot()
+                && !test.isRow()
+                && test.argument() instanceof Expr.Slot slot
+                && columns.contains(slot.column() + 1);
+    }
+
+    /// Returns whether every entry with a key's prefix belongs to a child of that key.
+    boolean isComplete() {
+        var first = keys.index().parts().subList(0, length);
+        return columns.stream()
+                .allMatch(column -> first.stream().anyMatch(part -> part.column() == column));
+    }
+
+    /// Returns the prefix of the entries of a key's children.
+    byte[] prefix(@Nullable Object[] key) {
+        @Nullable Object[] values = new @Nullable Object[length];
+        for (int i = 0; i < length; i++) {
+            values[i] = key[columns.indexOf(keys.index().parts().get(i).column())];
+        }
+        return keys.prefix(new KeyBuilder(), values, length).toByteArray();
+    }
+}
