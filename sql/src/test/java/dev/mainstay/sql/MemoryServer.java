@@ -9,7 +9,7 @@ import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.MemoryReplica;
 
 /// The whole engine over a store in memory, for scripts to run on.
-final class MemoryServer implements Server {
+public final class MemoryServer implements Server {
 
     private static final int MAX_SESSIONS = 10;
 
@@ -19,7 +19,7 @@ final class MemoryServer implements Server {
         this(MemoryReplica.database());
     }
 
-    MemoryServer(Database database) {
+    public MemoryServer(Database database) {
         var engine = new SqlEngine(database, new OneNodeCluster());
         sessions = new Sessions(database, new CatalogStore(), engine, 0, MAX_SESSIONS);
     }

@@ -346,6 +346,7 @@ final class ForeignKeyChecks {
     void runQueued() {
         var transaction = execution.transaction();
         runAll(queuedChecks);
+        parents.awaitLocks();
         transaction.tables().endWriting(children);
         writers.clear();
         runAll(triggers);

@@ -9,6 +9,7 @@ import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
+import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -32,6 +33,9 @@ final class ParentCheck {
     /// True if the child row may have changed since its check was queued.
     private boolean isChangeable;
 
+    /// Whether locks of parents may be in flight to a remote leader.
+    private boolean isPipelining;
+
     /// @param usesSnapshot whether a parent must be visible in the transaction's snapshot. As in
     ///   PostgreSQL, that holds for written rows, and not for the validation of a whole table
     ParentCheck(Execution execution, ForeignKeyChecks keys, boolean usesSnapshot) {
@@ -51,7 +55,16 @@ final class ParentCheck {
 
     /// Notes that a referential action may change children whose checks are still queued.
     void expectChanges() {
+        awaitLocks();
         isChangeable = true;
+    }
+
+    /// Finishes the checks whose locks are still in flight.
+    void awaitLocks() {
+        if (isPipelining) {
+            isPipelining = false;
+            execution.transaction().awaitPipelinedLocks();
+        }
     }
 
     /// Returns whether these values need a parent, which they do not if one is NULL. Enforces MATCH
@@ -80,11 +93,62 @@ final class ParentCheck {
                 sought == null
                         ? null
                         : index.prefix(new KeyBuilder(), sought, sought.length).toByteArray();
-        if (entry != null && (known.contains(Key.wrap(entry)) || exists(layout, index, entry))) {
-            if (known.size() < KNOWN_MAX) {
-                known.add(Key.wrap(entry));
-            }
-        } else if (!isChangeable || keys.isReferredTo(child.table(), constraint, values)) {
+        if (entry != null && known.contains(Key.wrap(entry))) {
+            return;
+        }
+        Runnable check =
+                () -> {
+                    if (entry == null || !exists(layout, index, entry)) {
+                        reportMissing(constraint, child, parent, values);
+                    } else {
+                        remember(entry);
+                    }
+                };
+        if (entry != null && lockPipelined(layout, index, entry, check)) {
+            remember(entry);
+        } else {
+            check.run();
+        }
+    }
+
+    private void remember(byte[] entry) {
+        if (known.size() < KNOWN_MAX) {
+            known.add(Key.wrap(entry));
+        }
+    }
+
+    /// Requests the lock of the parent that has an index entry now, and leaves `check` until the
+    /// lock is granted. Returns false if the caller must check at once.
+    private boolean lockPipelined(
+            TableLayout parent, IndexKeys index, byte[] entry, Runnable check) {
+        var transaction = execution.transaction();
+        if (!usesSnapshot || isChangeable || !transaction.writerLocks().isRemote()) {
+            return false;
+        }
+        var found = transaction.getNewest(entry);
+        boolean isSent =
+                found != null
+                        && transaction
+                                .writerLocks()
+                                .lockThenCheck(
+                                        owner(parent, index, entry, found),
+                                        RowLockMode.KEY_SHARE,
+                                        check);
+        isPipelining |= isSent;
+        return isSent;
+    }
+
+    private static byte[] owner(
+            TableLayout parent, IndexKeys index, byte[] entry, StoredRow found) {
+        return index.index().holdsRows()
+                ? entry
+                : IndexKeys.rowKey(parent.table().storage(), entry, found.value(), found.offset());
+    }
+
+    /// Throws 23503, unless the child no longer has these values.
+    private void reportMissing(
+            Constraint constraint, TableLayout child, Relation parent, @Nullable Object[] values) {
+        if (!isChangeable || keys.isReferredTo(child.table(), constraint, values)) {
             var violations = new ConstraintViolations(child, execution);
             throw violation(constraint, child)
                     .withDetail(
@@ -122,11 +186,7 @@ final class ParentCheck {
             if (found == null) {
                 return false;
             }
-            var owner =
-                    index.index().holdsRows()
-                            ? entry
-                            : IndexKeys.rowKey(
-                                    parent.table().storage(), entry, found.value(), found.offset());
+            var owner = owner(parent, index, entry, found);
             if (Arrays.equals(owner, row)) {
                 transaction.readSet().expectPresent(entry);
                 return true;

@@ -325,6 +325,15 @@ final class ReferentialActions {
             SpillMap gone) {
         var transaction = execution.transaction();
         var reader = candidates.read();
+        if (candidates.size() > 1 && transaction.writerLocks().isRemote()) {
+            for (var candidate = reader.next(); candidate != null; candidate = reader.next()) {
+                execution.checkCancelled();
+                transaction.lockPipelined(
+                        (byte[]) Objects.requireNonNull(candidate[0]), strength, null);
+            }
+            transaction.awaitPipelinedLocks();
+            reader.rewind();
+        }
         for (var candidate = reader.next(); candidate != null; candidate = reader.next()) {
             execution.checkCancelled();
             var key = (byte[]) Objects.requireNonNull(candidate[0]);

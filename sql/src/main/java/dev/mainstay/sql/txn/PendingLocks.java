@@ -2,67 +2,111 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.statemachine.mvcc.Key;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Pipelines row lock requests to a remote leader, so that a statement waits for a few round trips
 /// instead of one per row. Not thread-safe.
+///
+/// Pipelining can change which of two errors a statement gets. So a fixed snapshot and foreign key
+/// checks use it only once the transaction has proved to be large.
 final class PendingLocks {
 
     /// The most requests in flight before their replies are awaited.
     private static final int MAX = 1_000;
 
+    /// A transaction is large after so many round trips that pipelining would have saved.
+    static final int LARGE = 64;
+
+    private final Transaction transaction;
     private final ReplicatedStore store;
-    private final OwnedLocks locks;
 
-    /// For each key that is being inserted, the action to run if another transaction has stored it.
-    private final Map<Key, Runnable> clashes = new HashMap<>();
+    /// Whether the transaction has written a key, or the key lies in one of its [PrivateRanges].
+    private final Predicate<byte[]> isOwn;
 
-    /// The number of requests in flight.
-    private int count;
+    /// For each request in flight, the check that runs once all are granted.
+    private List<Runnable> checks = new ArrayList<>(0);
 
-    PendingLocks(ReplicatedStore store, OwnedLocks locks) {
+    private int roundTrips;
+
+    PendingLocks(Transaction transaction, ReplicatedStore store, Predicate<byte[]> isOwn) {
+        this.transaction = transaction;
         this.store = store;
-        this.locks = locks;
+        this.isOwn = isOwn;
+    }
+
+    /// See [Transaction#lockPipelined].
+    boolean add(byte[] key, RowLockMode strength, @Nullable Runnable clash) {
+        boolean isFixed = transaction.isolation() != Isolation.READ_COMMITTED;
+        return store.term() == 0
+                && (!isFixed || isLarge())
+                && send(key, strength, clash == null ? () -> {} : () -> checkAbsent(key, clash));
+    }
+
+    /// See [WriterLocks#lockThenCheck].
+    boolean addIfLarge(byte[] key, RowLockMode strength, Runnable check) {
+        return store.term() == 0 && isLarge() && send(key, strength, check);
+    }
+
+    private boolean isLarge() {
+        roundTrips = Math.min(roundTrips + 1, LARGE + 1);
+        return roundTrips > LARGE;
+    }
+
+    private void checkAbsent(byte[] key, Runnable clash) {
+        if (store.record(key) != null) {
+            if (transaction.isolation() == Isolation.SERIALIZABLE) {
+                // The transaction may have read that the key is free.
+                throw ReadSet.readsChanged();
+            }
+            clash.run();
+        }
     }
 
     /// Sends a request. Returns false if the caller must take the lock synchronously instead.
-    boolean add(Key key, RowLockMode strength, @Nullable Runnable clash) {
-        if (!locks.takePipelined(new LockRequest(key, strength.mode()))) {
+    private boolean send(byte[] key, RowLockMode strength, Runnable check) {
+        if (isOwn.test(key)) {
             return false;
         }
-        if (clash != null) {
-            clashes.put(key, clash);
+        var whole = check;
+        if (transaction.isolation() != Isolation.READ_COMMITTED) {
+            var known = transaction.snapshots().current().view().record(key);
+            if (ReadSet.revision(known) != ReadSet.revision(store.record(key))) {
+                return false;
+            }
+            whole =
+                    () -> {
+                        check.run();
+                        ReadSet.checkUnchanged(store.record(key), known, strength);
+                    };
         }
-        count++;
-        if (count == MAX) {
+        if (!transaction.locks.takePipelined(new LockRequest(Key.wrap(key), strength.mode()))) {
+            return false;
+        }
+        checks.add(whole);
+        if (checks.size() == MAX) {
             settle();
         }
         return true;
     }
 
-    /// Waits for all requested locks, and reports duplicate keys.
+    /// Waits for all requested locks, and runs their checks.
     void settle() {
-        if (count == 0) {
-            return;
+        if (!checks.isEmpty()) {
+            var due = checks;
+            checks = new ArrayList<>();
+            transaction.locks.awaitPipelined(true);
+            due.forEach(Runnable::run);
         }
-        count = 0;
-        locks.awaitPipelined(true);
-        for (var claim : clashes.entrySet()) {
-            if (store.record(claim.getKey().bytes()) != null) {
-                claim.getValue().run();
-            }
-        }
-        clashes.clear();
     }
 
     /// Abandons the requests, because the writes that needed them are being rolled back.
     void giveUp() {
-        clashes.clear();
-        if (count > 0) {
-            count = 0;
-            locks.awaitPipelined(false);
+        if (!checks.isEmpty()) {
+            checks.clear();
+            transaction.locks.awaitPipelined(false);
         }
     }
 }

@@ -50,7 +50,7 @@ public final class Transaction {
 
     private final DeferredChecks deferred = new DeferredChecks();
     private final TransactionSnapshots snapshots = new TransactionSnapshots();
-    private final PendingLocks pendingLocks;
+    final PendingLocks pendingLocks;
 
     private int command;
 
@@ -83,7 +83,7 @@ public final class Transaction {
         privateRanges = new PrivateRanges(store, buffer, heapLimit / 2, this::announce);
         readSet = new ReadSet(store, buffer, privateRanges, heapLimit / 2);
         tables = new TablesInUse(this, store, readSet);
-        pendingLocks = new PendingLocks(store, locks);
+        pendingLocks = new PendingLocks(this, store, this::isOwn);
         moves = new RowMoves(this, store, privateRanges, collectionLimit());
 
         savepoints = new Savepoints(buffer, privateRanges, deferred, moves, readSet, locks, tables);
@@ -317,10 +317,7 @@ public final class Transaction {
     /// @param clash for a key that is being inserted: runs before [#awaitPipelinedLocks] returns if
     ///   another transaction has stored the key
     public boolean lockPipelined(byte[] key, RowLockMode strength, @Nullable Runnable clash) {
-        return isolation == Isolation.READ_COMMITTED
-                && !privateRanges.contains(key)
-                && !hasWritten(key)
-                && pendingLocks.add(Key.wrap(key), strength, clash);
+        return pendingLocks.add(key, strength, clash);
     }
 
     /// Waits for all locks that [#lockPipelined] requested. Must be called at the end of each
@@ -335,8 +332,11 @@ public final class Transaction {
     }
 
     public WriterLocks writerLocks() {
-        return new WriterLocks(
-                this, store, locks, readSet, k -> privateRanges.contains(k) || hasWritten(k));
+        return new WriterLocks(this, store, locks, readSet, this::isOwn);
+    }
+
+    private boolean isOwn(byte[] key) {
+        return privateRanges.contains(key) || hasWritten(key);
     }
 
     /// Releases the lock of a key whose row is gone, so that others can insert the key. Does

@@ -68,6 +68,19 @@ public final class WriterLocks {
         return locks.take(new LockRequest(Key.wrap(key), RowLockMode.UPDATE.mode()), wait);
     }
 
+    /// Whether locks are granted by another node.
+    public boolean isRemote() {
+        return store.term() == 0;
+    }
+
+    /// Requests a row's lock without waiting for the reply. Returns false and requests nothing if
+    /// that would save few round trips.
+    ///
+    /// @param check runs with the lock, before [Transaction#awaitPipelinedLocks] returns
+    public boolean lockThenCheck(byte[] row, RowLockMode strength, Runnable check) {
+        return transaction.pendingLocks.addIfLarge(row, strength, check);
+    }
+
     /// Waits for a transaction that writes the row which has a wanted unique key. Unlike
     /// [Transaction#awaitLock], this does not fail if the row is gone by then.
     public void awaitOwnerOfKey(byte[] row, RowLockMode strength) {

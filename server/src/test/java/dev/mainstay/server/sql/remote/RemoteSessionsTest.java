@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.sql.MemoryServer;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
@@ -14,6 +15,7 @@ import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two nodes, with the link by which transactions of one take locks on the other.
@@ -139,6 +142,53 @@ class RemoteSessionsTest {
 
             assertThatThrownBy(waiting::get).hasMessageContaining("somebody was faster");
         }
+    }
+
+    /// The follower has taken enough locks to pipeline the last one, which the leader's session
+    /// holds.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    read committed;  delete from p where id = 200;       insert into c select i, i from generate_series(1, 200) i; ! 23503
+                    read committed;  select from p where id = 200 for update; insert into c select i, i from generate_series(1, 200) i; INSERT 0 200
+                    repeatable read; update p set v = 1 where id = 200;  update p set v = 2;                                     ! 40001
+                    repeatable read; insert into p values (400);         insert into p select generate_series(201, 400);         ! 23505
+                    read committed;  update c set p = 2 where id = 1200; with d as (delete from p where id = 1) table p limit 0; SELECT 0
+                    """)
+    void aLargeStatement_checksRowsWhenTheirPipelinedLocksArrive(
+            String isolation, String held, String large, String answer) throws Exception {
+        try (var here = new MemoryServer(leader);
+                var there = new MemoryServer(follower);
+                var threads = Executors.newVirtualThreadPerTaskExecutor();
+                var holder = here.connect();
+                var routed = there.connect()) {
+            holder.ask(
+                    """
+                    create table p (id int primary key, v int);
+                    create table c (id int primary key, p int references p on delete cascade);
+                    insert into p select generate_series(1, 200);
+                    insert into c select generate_series(1001, 1200), 1\
+                    """);
+            holder.ask("begin; " + held);
+            routed.ask("set ha.route = leader");
+            routed.ask("begin isolation level " + isolation);
+            var waiting = threads.submit(() -> routed.ask(large));
+            while (!waiting.isDone()
+                    && follower.lockOwners().list().stream().noneMatch(this::isQueued)) {
+                Thread.sleep(1);
+            }
+            holder.ask("commit");
+
+            assertThat(waiting.get()).startsWith(answer);
+            routed.ask("commit");
+            assertThat(holder.ask("select count(*) from c where id = 1200")).startsWith("1");
+        }
+    }
+
+    private boolean isQueued(LockStatus lock) {
+        return !leader.locks().blockers(lock.session()).isEmpty();
     }
 
     @Test
