@@ -99,26 +99,30 @@ public final class Database {
         try {
             transaction.beginStatement(false);
             DeadRanges.abandon(transaction, id -> !ids.isOpen(id) && !locks.isForeign(id));
-            forgetMoves(transaction);
+            boolean hasMoreMoves = forgetMoves(transaction);
             commit(transaction);
             attempts.forgetOld();
-            return DeadRanges.deleteBatch(store);
+            return DeadRanges.deleteBatch(store) || hasMoreMoves;
         } catch (RuntimeException e) {
             rollback(transaction);
             throw e;
         }
     }
 
-    /// Deletes old [RowMoves] markers. Each marker stays for at least one whole interval.
-    private void forgetMoves(Transaction transaction) {
+    /// Deletes old [RowMoves] markers. Each marker stays for at least one whole interval. Returns
+    /// whether more may be due.
+    private boolean forgetMoves(Transaction transaction) {
         long now = System.nanoTime();
         if (now - movesDue >= 0) {
-            RowMoves.forget(transaction, movesUntil);
+            if (RowMoves.forget(transaction, movesUntil)) {
+                return true;
+            }
             movesDue = now + MOVES_PAUSE_NANOS;
             try (var view = store.open()) {
                 movesUntil = view.position().revision();
             }
         }
+        return false;
     }
 
     /// Begins an attempt of a transaction that the client may have sent before under the same

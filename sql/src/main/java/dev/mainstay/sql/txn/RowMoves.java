@@ -153,8 +153,9 @@ public final class RowMoves {
                 .array();
     }
 
-    /// Deletes a batch of the markers that are no newer than `revision`.
-    static void forget(Transaction transaction, long revision) {
+    /// Deletes a batch of the markers that are no newer than `revision`. Returns whether more may
+    /// be left.
+    static boolean forget(Transaction transaction, long revision) {
         int count = 0;
         byte[] end = {Keyspace.CATALOG, MOVED + 1};
         try (var notes = transaction.scan(key(new byte[0]), end, false)) {
@@ -165,5 +166,6 @@ public final class RowMoves {
                 }
             }
         }
+        return count == PIECE;
     }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.server.sql.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
@@ -33,7 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two nodes, with the link by which transactions of one take locks on the other.
@@ -144,19 +146,34 @@ class RemoteSessionsTest {
         }
     }
 
-    /// The follower has taken enough locks to pipeline the last one, which the leader's session
-    /// holds.
+    /// The isolation level, what a session of the leader does to one row, a statement of the
+    /// follower that reaches this row late, and its answer.
+    static List<Arguments> largeStatements() {
+        var children = "insert into c select i, i from generate_series(1, 200) i";
+        var parents = "insert into p select generate_series(201, 400)";
+        var cascade = "delete from p where id = 1";
+        return List.of(
+                arguments("read committed", "delete from p where id = 200", children, "! 23503"),
+                arguments(
+                        "read committed",
+                        "select from p where id = 200 for update",
+                        children,
+                        "INSERT 0 200"),
+                arguments(
+                        "repeatable read",
+                        "update p set v = 1 where id = 200",
+                        "update p set v = 2",
+                        "! 40001"),
+                arguments("repeatable read", "insert into p values (400)", parents, "! 23505"),
+                arguments(
+                        "read committed",
+                        "update c set p = 2 where id = 1200",
+                        cascade,
+                        "DELETE 1"));
+    }
+
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            textBlock =
-                    """
-                    read committed;  delete from p where id = 200;       insert into c select i, i from generate_series(1, 200) i; ! 23503
-                    read committed;  select from p where id = 200 for update; insert into c select i, i from generate_series(1, 200) i; INSERT 0 200
-                    repeatable read; update p set v = 1 where id = 200;  update p set v = 2;                                     ! 40001
-                    repeatable read; insert into p values (400);         insert into p select generate_series(201, 400);         ! 23505
-                    read committed;  update c set p = 2 where id = 1200; with d as (delete from p where id = 1) table p limit 0; SELECT 0
-                    """)
+    @MethodSource("largeStatements")
     void aLargeStatement_checksRowsWhenTheirPipelinedLocksArrive(
             String isolation, String held, String large, String answer) throws Exception {
         try (var here = new MemoryServer(leader);
