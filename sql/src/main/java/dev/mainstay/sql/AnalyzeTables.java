@@ -138,10 +138,7 @@ final class AnalyzeTables {
                 for (var kind : List.of(Kind.SCANS, Kind.READ)) {
                     own.put(kind, activity.count(table.oid(), kind));
                 }
-                boolean isSampled =
-                        !hasWritten
-                                && work.env().engine().sizes().roughBytes(table)
-                                        > SCANNED_BYTES_MAX;
+                boolean isSampled = !hasWritten && isTooLargeToScan(table);
                 var statistics =
                         isSampled
                                 ? sample(
@@ -165,6 +162,12 @@ final class AnalyzeTables {
             }
             transaction.nextCommand();
         }
+    }
+
+    /// A scan would read every large value, and a sample reads none.
+    private boolean isTooLargeToScan(Relation table) {
+        var sizes = work.env().engine().sizes();
+        return sizes.roughBytes(table) > SCANNED_BYTES_MAX || sizes.largeValueBytes(table) > 0;
     }
 
     /// Computes statistics from a sample of the committed rows that the transaction sees.

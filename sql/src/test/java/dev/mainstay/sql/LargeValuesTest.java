@@ -115,6 +115,7 @@ class LargeValuesTest {
         run("insert into t values (2, 0, '') on conflict (id) do update set n = t.n + 1");
         run("merge into t using (select 2) s (i) on id = i when matched then update set n = 9");
         run("select id from t for update; create index on t (n, id)");
+        run("analyze t");
         run("update t set body = 'x' where id = 2; delete from t where id = 7");
         assertThat(chunks()).hasSize(1);
     }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.TableStatistics;
+import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,8 @@ public final class TableSample {
         for (int i = 0; i < copy.length; i++) {
             if (copy[i] instanceof String text && text.length() > ColumnSample.WIDEST) {
                 copy[i] = new Wide(text.length() + 1);
+            } else if (copy[i] instanceof Bytes bytes && bytes.length() > ColumnSample.WIDEST) {
+                copy[i] = new Wide(bytes.length());
             }
         }
         return copy;

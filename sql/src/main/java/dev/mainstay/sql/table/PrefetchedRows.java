@@ -3,6 +3,7 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.type.ValueSize;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class PrefetchedRows {
 
     private static final int COUNT = 200;
+    private static final long BYTES_MAX = 4 << 20;
 
     private final Rows input;
     private final int keyColumn;
@@ -36,14 +38,17 @@ final class PrefetchedRows {
 
     private void read() {
         boolean isMore = true;
+        long bytes = 0;
         while (isMore) {
             @Nullable Object @Nullable [] row = input.next();
             if (row == null) {
                 break;
             }
             rows.add(row.clone());
+            bytes += ValueSize.of(row);
             isMore =
                     rows.size() < COUNT
+                            && bytes < BYTES_MAX
                             && row[keyColumn] instanceof byte[] key
                             && transaction.lockPipelined(key, strength, null);
         }

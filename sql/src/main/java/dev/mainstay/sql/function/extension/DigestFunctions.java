@@ -6,6 +6,7 @@ import static dev.mainstay.sql.function.StrictArguments.text;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.memory.CheckedText;
 import dev.mainstay.sql.type.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.security.InvalidKeyException;
@@ -36,7 +37,7 @@ public final class DigestFunctions {
     private static byte[] raw(@Nullable Object value) {
         return value instanceof Bytes bytes
                 ? bytes.bytes()
-                : text(value).getBytes(StandardCharsets.UTF_8);
+                : CheckedText.encode(text(value), StandardCharsets.UTF_8);
     }
 
     private static String algorithm(String name) {

@@ -5,6 +5,7 @@ import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.memory.CheckedText;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.BytesCodec;
 import dev.mainstay.sql.type.Formats;
@@ -28,7 +29,7 @@ public final class EncodeFunctions {
     public static void register(Builtins builtins) {
         builtins.two("binary_encode", (_, a, b) -> encode(bytes(a), text(b)))
                 .two("binary_decode", (_, a, b) -> decode(text(a), text(b)))
-                .one("md5_text", (_, a) -> md5(text(a).getBytes(StandardCharsets.UTF_8)))
+                .one("md5_text", (_, a) -> md5(CheckedText.encode(text(a), StandardCharsets.UTF_8)))
                 .one("md5_bytea", (_, a) -> md5(bytes(a).bytes()));
         for (var size : new String[] {"224", "256", "384", "512"}) {
             builtins.one(
