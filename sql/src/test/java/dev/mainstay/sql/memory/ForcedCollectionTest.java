@@ -18,7 +18,7 @@ class ForcedCollectionTest {
                                 "@../bin/jvm.options",
                                 "-XX:TieredStopAtLevel=1",
                                 "-Xmx400m",
-                                "-XX:MaxNewSize=16m",
+                                "-XX:MaxNewSize=32m",
                                 "-cp",
                                 System.getProperty("java.class.path"),
                                 Fragmenter.class.getName())
