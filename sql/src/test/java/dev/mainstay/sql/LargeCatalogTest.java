@@ -23,7 +23,9 @@ class LargeCatalogTest {
                     "alter table t add w int default 1; alter table t rename p to q",
                     "create index on t (w); alter table t alter w type bigint; analyze t",
                     "insert into t (w) values (2); truncate t restart identity",
-                    "drop table t, scratch cascade");
+                    "create schema s; create type s.e as enum ('a'); alter table t set schema s",
+ "alter type s.e rename to f; alter schema s rename to z; grant select on all tables in schema z to public",
+ "drop table scratch; drop schema z cascade");
 
     private final MemoryServer server = new MemoryServer();
 
@@ -41,7 +43,7 @@ class LargeCatalogTest {
             for (int i = 0; i < TABLES; i += 100) {
                 assertThat(
                                 admin.ask(
-                                        "do $$ begin for i in %d..%d loop execute 'create table x' || i || ' (id int primary key, n int unique)'; end loop; end $$"
+                                        "do $$ begin for i in %d..%d loop execute 'create table x' || i || ' (id serial primary key)'; end loop; end $$"
                                                 .formatted(i, i + 99)))
                         .isEqualTo("DO\n");
             }
@@ -63,6 +65,6 @@ class LargeCatalogTest {
             assertThat(admin.ask(statement)).doesNotContain("!");
             assertThat(other.ask("table small; commit; table small")).doesNotContain("!");
         }
-        return HeapUser.allocatedByThread() - before;
+return HeapUser.allocatedByThread() - before;
     }
 }

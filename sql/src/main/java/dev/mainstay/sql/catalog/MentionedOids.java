@@ -1,5 +1,10 @@
 package dev.mainstay.sql.catalog;
 
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+import dev.mainstay.sql.type.Oids;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -8,6 +13,10 @@ import java.util.Set;
 /// objects that it uses or describes. Roles and built-in column types are left out. This list is
 /// behind [CatalogView#mentioning], so it must cover every dependency that DROP follows.
 final class MentionedOids {
+
+    /// Finds a constant such as `'mood'::regtype`, whose object no reference names. A relation with
+    /// such a constant mentions the type `regtype` instead.
+    private static final Pattern NAME_CONSTANT = Pattern.compile("::(pg_catalog\\.)?reg(?!class\\b(?!\\[))");
 
     private final Set<Integer> oids = new HashSet<>();
 
@@ -60,6 +69,22 @@ final class MentionedOids {
             add(relation.sequence().ownerTable());
         }
         add(relation.references());
+        if (texts(relation).anyMatch(text -> text != null && NAME_CONSTANT.matcher(text).find())) {
+            add(Oids.REGTYPE);
+        }
+    }
+
+    private static Stream<@Nullable String> texts(Relation relation) {
+        var texts = new ArrayList<@Nullable String>();
+        texts.add(relation.definition());
+        relation.columns().forEach(column -> texts.add(column.defaultText()));
+        relation.constraints().forEach(constraint -> texts.add(constraint.expression()));
+        relation.triggers().forEach(trigger -> texts.add(trigger.condition()));
+        for (var index : relation.indexes()) {
+            texts.add(index.predicate());
+            index.parts().forEach(part -> texts.add(part.expression()));
+        }
+        return texts.stream();
     }
 
     private void add(List<Relation.Reference> references) {

@@ -53,6 +53,17 @@ public final class NewestCatalog {
                 && old.triggers().equals(table.triggers());
     }
 
+    /// Returns whether a statement may search a table's newest rows by an older version of its
+    /// descriptor. So an index build does not fail the foreign key checks of running statements.
+    public static boolean isSearchable(byte[] key, StoredRow seen, StoredRow newest) {
+        return isWritable(key, seen, newest)
+                && CatalogStore.decode(Key.wrap(key), seen) instanceof Relation old
+                && CatalogStore.decode(Key.wrap(key), newest) instanceof Relation table
+                && old.indexes().stream()
+                        .filter(Index::isValid)
+                        .allMatch(index -> table.indexes().stream().anyMatch(now -> hasSameEntries(now, index)));
+    }
+
     private static List<Integer> oids(Relation table) {
         return table.constraints().stream().map(Relation.Constraint::oid).toList();
     }

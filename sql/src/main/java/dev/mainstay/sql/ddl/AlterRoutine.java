@@ -68,7 +68,7 @@ final class AlterRoutine {
                                         schema == null ? "" : schema.name()));
             }
         }
-        var texts = new StoredSqlRewrite(ddl, 0);
+        var texts = StoredSqlRewrite.ofUsers(ddl, moved.oid());
         ddl.put(moved);
         texts.finish();
     }

@@ -86,7 +86,8 @@ final class GrantDdl {
                         targets.add(RolePrivileges.routine(routine));
                     }
                 }
-                for (var relation : ddl.view().relations()) {
+                // System relations are in no index of the catalog's objects.
+ for (var relation : BuiltInObjects.isFixed(namespace) ? ddl.view().relations() : ddl.view().relationsMentioning(namespace)) {
                     boolean isSequence = relation.kind() == RelationKind.SEQUENCE;
                     boolean isWanted =
                             switch (statement.objtype()) {

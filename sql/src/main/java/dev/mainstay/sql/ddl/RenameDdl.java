@@ -226,7 +226,7 @@ final class RenameDdl {
                             SqlState.RESERVED_NAME, "unacceptable schema name \"" + name + "\"")
                     .withDetail("The prefix \"pg_\" is reserved for system schemas.");
         }
-        var texts = new StoredSqlRewrite(ddl, 0);
+        var texts = StoredSqlRewrite.ofUsers(ddl, namespace.oid());
         ddl.put(new Namespace(namespace.oid(), name, namespace.owner()));
         texts.finish();
     }
@@ -288,7 +288,7 @@ final class RenameDdl {
         }
         ddl.permissions().checkOwner(type);
         new TypeDdl(ddl).checkFree(type.namespace(), statement.newname());
-        var texts = new StoredSqlRewrite(ddl, 0);
+        var texts = StoredSqlRewrite.ofUsers(ddl, type.oid());
         ddl.put(moved(type, type.namespace(), statement.newname()));
         texts.finish();
     }
@@ -352,7 +352,7 @@ final class RenameDdl {
                 ddl.permissions().checkCreate(namespace);
                 ddl.permissions().checkOwner(type);
                 new TypeDdl(ddl).checkFree(namespace, type.name());
-                var texts = new StoredSqlRewrite(ddl, 0);
+                var texts = StoredSqlRewrite.ofUsers(ddl, type.oid());
                 ddl.put(moved(type, namespace, type.name()));
                 texts.finish();
                 return;
@@ -399,7 +399,7 @@ final class RenameDdl {
                             "Sequence \"%s\" is linked to table \"%s\"."
                                     .formatted(relation.name(), owner == null ? "" : owner.name()));
         }
-        var texts = new StoredSqlRewrite(ddl, 0);
+        var texts = StoredSqlRewrite.ofUsers(ddl, relation.oid());
         moveOne(relation, namespace);
         for (var other : ddl.view().relationsMentioning(relation.oid())) {
             var owned = other.sequence();

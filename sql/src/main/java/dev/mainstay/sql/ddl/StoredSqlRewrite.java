@@ -1,5 +1,10 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.function.Extensions;
+import dev.mainstay.sql.type.Oids;
+import java.util.TreeSet;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.catalog.BuiltInObjects;
@@ -38,20 +43,45 @@ final class StoredSqlRewrite {
     /// come in their order, its predicate last.
     private record Texts(List<Query> definition, Map<Integer, List<Expr>> expressions) {}
 
-    /// @param renamed the relation whose name or columns change; 0 if any name may change
+    /// @param renamed the relation whose name or columns change
     StoredSqlRewrite(DdlStatement ddl, int renamed) {
-        this(ddl, renamed, false);
+        this(ddl, renamed, false, mentioning(renamed, ddl.view()));
+    }
+
+    /// Prepares for a schema, type or routine that gets another name, or for an object that moves to
+    /// another schema. The names of what belongs to the object change too.
+    static StoredSqlRewrite ofUsers(DdlStatement ddl, int oid) {
+        var catalog = ddl.view();
+        var named = new TreeSet<>(List.of(oid, Oids.REGTYPE));
+        for (var object : catalog.mentioning(oid)) {
+            switch (object) {
+                case Relation relation -> {
+                    named.addAll(List.of(relation.oid(), relation.rowType(), relation.rowArrayType()));
+                    relation.indexes().forEach(index -> named.add(index.oid()));
+                }
+                case UserType type -> named.addAll(List.of(type.oid(), type.array()));
+                case Routine routine -> named.add(routine.oid());
+                case Extension extension -> named.addAll(Extensions.functions(extension.oid()));
+                default -> {}
+            }
+        }
+        // Types and routines of older builds do not list all that they use.
+        var users = new LinkedHashSet<>(catalog.objects(CatalogPrefix.TYPE));
+        users.addAll(catalog.routines());
+        named.forEach(each -> users.addAll(catalog.relationsMentioning(each)));
+        return new StoredSqlRewrite(ddl, 0, false, users);
     }
 
     /// Prepares for a table that gains or loses columns, since views may list all its columns.
     static StoredSqlRewrite ofViews(DdlStatement ddl, int table) {
-        return new StoredSqlRewrite(ddl, table, true);
+        return new StoredSqlRewrite(ddl, table, true, mentioning(table, ddl.view()));
     }
 
-    private StoredSqlRewrite(DdlStatement ddl, int renamed, boolean isOfViews) {
+    /// @param renamed 0 to rewrite all SQL of the candidates
+ private StoredSqlRewrite(DdlStatement ddl, int renamed, boolean isOfViews, Collection<CatalogObject> candidates) {
         this.ddl = ddl;
         this.before = ddl.view();
-        var candidates = renamed == 0 ? before.objects() : mentioning(renamed);
+        
         for (var object : candidates) {
             if (object instanceof UserType type
                     && type.kind() == TypeKind.DOMAIN
@@ -89,7 +119,7 @@ final class StoredSqlRewrite {
     }
 
     /// Returns the objects that may name a relation or its row type.
-    private Collection<CatalogObject> mentioning(int oid) {
+    private static Collection<CatalogObject> mentioning(int oid, CatalogSnapshot before) {
         var relation = Objects.requireNonNull(before.relation(oid));
         var found = new LinkedHashSet<>(before.mentioning(oid));
         found.addAll(before.mentioning(relation.rowType()));

@@ -108,7 +108,7 @@ final class TypeDdl {
         checkLabel(statement.newVal());
         var old = statement.oldVal();
         if (old != null) {
-            var texts = new StoredSqlRewrite(ddl, 0);
+            var texts = StoredSqlRewrite.ofUsers(ddl, type.oid());
             var missing = new MissingValues(ddl, type.oid());
             ddl.put(withLabels(type, renamed(type, old, statement.newVal())));
             missing.finish();

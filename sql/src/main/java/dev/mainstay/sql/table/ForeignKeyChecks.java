@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
@@ -113,9 +114,11 @@ final class ForeignKeyChecks {
 
     /// Takes the table's ROW SHARE lock. Returns false if concurrent DDL has changed the table.
     static boolean lockForLookup(Transaction transaction, int table) {
-        return transaction
-                .tables()
-                .use(table, CatalogKeys.relation(table).bytes(), TableLockMode.ROW_SHARE);
+        var key = CatalogKeys.relation(table).bytes();
+        var tables = transaction.tables();
+        return tables.use(table, key, TableLockMode.ROW_SHARE)
+                || tables.accept(table, key, TableLockMode.ROW_SHARE,
+                        (seen, newest) -> NewestCatalog.isSearchable(key, seen, newest));
     }
 
     private TableForeignKeys foreignKeys(Relation table) {
