@@ -24,8 +24,9 @@ class LargeCatalogTest {
                     "create index on t (w); alter table t alter w type bigint; analyze t",
                     "insert into t (w) values (2); truncate t restart identity",
                     "create schema s; create type s.e as enum ('a'); alter table t set schema s",
- "alter type s.e rename to f; alter schema s rename to z; grant select on all tables in schema z to public",
- "drop table scratch; drop schema z cascade");
+                    "alter type s.e rename to f; alter schema s rename to z; grant select on all"
+                            + " tables in schema z to public",
+                    "drop table scratch; drop schema z cascade");
 
     private final MemoryServer server = new MemoryServer();
 
@@ -65,6 +66,6 @@ class LargeCatalogTest {
             assertThat(admin.ask(statement)).doesNotContain("!");
             assertThat(other.ask("table small; commit; table small")).doesNotContain("!");
         }
-return HeapUser.allocatedByThread() - before;
+        return HeapUser.allocatedByThread() - before;
     }
 }

@@ -1,13 +1,13 @@
 package dev.mainstay.sql.catalog;
 
-import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
 import dev.mainstay.sql.type.Oids;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Lists the oids that a catalog object contains: its own, those of its parts, and those of the
 /// objects that it uses or describes. Roles and built-in column types are left out. This list is
@@ -16,7 +16,8 @@ final class MentionedOids {
 
     /// Finds a constant such as `'mood'::regtype`, whose object no reference names. A relation with
     /// such a constant mentions the type `regtype` instead.
-    private static final Pattern NAME_CONSTANT = Pattern.compile("::(pg_catalog\\.)?reg(?!class\\b(?!\\[))");
+    private static final Pattern NAME_CONSTANT =
+            Pattern.compile("::(pg_catalog\\.)?reg(?!class\\b(?!\\[))");
 
     private final Set<Integer> oids = new HashSet<>();
 

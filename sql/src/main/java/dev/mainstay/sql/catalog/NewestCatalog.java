@@ -61,7 +61,9 @@ public final class NewestCatalog {
                 && CatalogStore.decode(Key.wrap(key), newest) instanceof Relation table
                 && old.indexes().stream()
                         .filter(Index::isValid)
-                        .allMatch(index -> table.indexes().stream().anyMatch(now -> hasSameEntries(now, index)));
+                        .allMatch(index ->
+                                table.indexes().stream()
+                                        .anyMatch(now -> hasSameEntries(now, index)));
     }
 
     private static List<Integer> oids(Relation table) {

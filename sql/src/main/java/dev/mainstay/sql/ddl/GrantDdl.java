@@ -87,7 +87,10 @@ final class GrantDdl {
                     }
                 }
                 // System relations are in no index of the catalog's objects.
- for (var relation : BuiltInObjects.isFixed(namespace) ? ddl.view().relations() : ddl.view().relationsMentioning(namespace)) {
+                for (var relation :
+                        BuiltInObjects.isFixed(namespace)
+                                ? ddl.view().relations()
+                                : ddl.view().relationsMentioning(namespace)) {
                     boolean isSequence = relation.kind() == RelationKind.SEQUENCE;
                     boolean isWanted =
                             switch (statement.objtype()) {

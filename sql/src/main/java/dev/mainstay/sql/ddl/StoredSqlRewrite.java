@@ -1,15 +1,11 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.statemachine.mvcc.CatalogPrefix;
-import dev.mainstay.sql.catalog.Extension;
-import dev.mainstay.sql.function.Extensions;
-import dev.mainstay.sql.type.Oids;
-import java.util.TreeSet;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Index;
@@ -17,10 +13,13 @@ import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.deparse.Deparser;
+import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 
 /// Keeps stored SQL valid across a rename. The constructor analyzes it with the old names, and
 /// [#finish] writes it with the new ones.
@@ -48,15 +48,16 @@ final class StoredSqlRewrite {
         this(ddl, renamed, false, mentioning(renamed, ddl.view()));
     }
 
-    /// Prepares for a schema, type or routine that gets another name, or for an object that moves to
-    /// another schema. The names of what belongs to the object change too.
+    /// Prepares for a schema, type or routine that gets another name, or for an object that moves
+    /// to another schema. The names of what belongs to the object change too.
     static StoredSqlRewrite ofUsers(DdlStatement ddl, int oid) {
         var catalog = ddl.view();
         var named = new TreeSet<>(List.of(oid, Oids.REGTYPE));
         for (var object : catalog.mentioning(oid)) {
             switch (object) {
                 case Relation relation -> {
-                    named.addAll(List.of(relation.oid(), relation.rowType(), relation.rowArrayType()));
+                    named.addAll(
+                            List.of(relation.oid(), relation.rowType(), relation.rowArrayType()));
                     relation.indexes().forEach(index -> named.add(index.oid()));
                 }
                 case UserType type -> named.addAll(List.of(type.oid(), type.array()));
@@ -78,10 +79,14 @@ final class StoredSqlRewrite {
     }
 
     /// @param renamed 0 to rewrite all SQL of the candidates
- private StoredSqlRewrite(DdlStatement ddl, int renamed, boolean isOfViews, Collection<CatalogObject> candidates) {
+    private StoredSqlRewrite(
+            DdlStatement ddl,
+            int renamed,
+            boolean isOfViews,
+            Collection<CatalogObject> candidates) {
         this.ddl = ddl;
         this.before = ddl.view();
-        
+
         for (var object : candidates) {
             if (object instanceof UserType type
                     && type.kind() == TypeKind.DOMAIN

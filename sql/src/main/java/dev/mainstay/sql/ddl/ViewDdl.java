@@ -25,6 +25,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Creates relations from a query: views, materialized views and CREATE TABLE AS.
@@ -270,6 +271,10 @@ final class ViewDdl {
         ddl.lock(
                 view,
                 statement.concurrent() ? TableLockMode.EXCLUSIVE : TableLockMode.ACCESS_EXCLUSIVE);
+        if (statement.concurrent()) {
+            refreshConcurrently(view);
+            return;
+        }
         var draft = new RelationDraft(view);
         draft.isPopulated = !statement.skipData();
         var fresh = new TableRebuild(ddl).empty(view, draft);
@@ -281,5 +286,37 @@ final class ViewDdl {
                             view.owner(),
                             () -> ddl.rewrite().fill(ddl.rewriteContext(), fresh, query));
         }
+    }
+
+    private void refreshConcurrently(Relation view) {
+        if (!view.isPopulated()) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "CONCURRENTLY cannot be used when the materialized view is not populated");
+        }
+        boolean hasKey =
+                view.indexes().stream()
+                        .anyMatch(index ->
+                                index.isUnique()
+                                        && index.isValid()
+                                        && index.predicate() == null
+                                        && index.parts().stream()
+                                                .allMatch(part -> part.column() != 0));
+        if (!hasKey) {
+            var schema = Objects.requireNonNull(ddl.view().namespace(view.namespace()));
+            throw new SqlException(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "cannot refresh materialized view \"%s.%s\" concurrently"
+                                    .formatted(schema.name(), view.name()))
+                    .withHint(
+                            "Create a unique index with no WHERE clause on one or more columns of"
+                                    + " the materialized view.");
+        }
+        var query = new Analyzer(ddl.analyzer()).readView(view);
+        ddl.permissions().check(query, view.owner());
+        ddl.backend()
+                .runRestricted(
+                        view.owner(),
+                        () -> ddl.rewrite().refresh(ddl.rewriteContext(), view, query));
     }
 }

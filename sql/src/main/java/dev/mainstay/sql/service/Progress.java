@@ -11,7 +11,10 @@ public final class Progress {
         TUPLES_TOTAL,
         TUPLES_DONE,
         TUPLES_EXCLUDED,
-        BYTES
+        BYTES,
+
+        /// The lines that COPY FROM has received before it stores its first row.
+        LINES_AHEAD
     }
 
     /// A command that reports its progress.

@@ -172,7 +172,8 @@ final class CopyCommand {
         var source =
                 new PrefetchedSource(
                         progress.counted(
-                                context.client.copyIn(options.isBinary(), columns.size())));
+                                context.client.copyIn(options.isBinary(), columns.size()),
+                                options.isBinary()));
         var reader =
                 new CopyReader(table.name(), options, described, source, context.env.formats());
         try {

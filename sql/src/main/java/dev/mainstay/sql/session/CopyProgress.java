@@ -17,10 +17,17 @@ final class CopyProgress implements AutoCloseable {
         progress.begin(new Progress.Task(isFrom ? "COPY FROM" : "COPY TO", table, 0, ""));
     }
 
-    CopySource counted(CopySource source) {
+    CopySource counted(CopySource source, boolean isBinary) {
         return (into, from, length) -> {
             int read = source.read(into, from, length);
             progress.add(Progress.Counter.BYTES, Math.max(0, read));
+            if (!isBinary && progress.count(Progress.Counter.TUPLES_DONE) == 0) {
+                for (int i = from; i < from + read; i++) {
+                    if (into[i] == '\n') {
+                        progress.add(Progress.Counter.LINES_AHEAD, 1);
+                    }
+                }
+            }
             return read;
         };
     }

@@ -41,6 +41,7 @@ final class ProgressViews {
     }
 
     private static Map<String, Object> ofCopy(Progress progress) {
+        long done = progress.count(Progress.Counter.TUPLES_DONE);
         long excluded = progress.count(Progress.Counter.TUPLES_EXCLUDED);
         return Map.of(
                 "type",
@@ -50,7 +51,7 @@ final class ProgressViews {
                 "bytes_total",
                 0L,
                 "tuples_processed",
-                progress.count(Progress.Counter.TUPLES_DONE),
+                done + excluded == 0 ? progress.count(Progress.Counter.LINES_AHEAD) : done,
                 "tuples_excluded",
                 excluded);
     }

@@ -117,7 +117,9 @@ final class CurrentTables {
 
     private static List<Integer> storages(Relation table) {
         var storages = new ArrayList<>(List.of(table.storage()));
-        table.indexes().stream().filter(Relation.Index::isReady).forEach(index -> storages.add(index.storage()));
+        table.indexes().stream()
+                .filter(Relation.Index::isReady)
+                .forEach(index -> storages.add(index.storage()));
         return storages;
     }
 

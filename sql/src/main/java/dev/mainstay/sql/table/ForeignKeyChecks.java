@@ -1,7 +1,7 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.error.SqlException;
@@ -117,7 +117,10 @@ final class ForeignKeyChecks {
         var key = CatalogKeys.relation(table).bytes();
         var tables = transaction.tables();
         return tables.use(table, key, TableLockMode.ROW_SHARE)
-                || tables.accept(table, key, TableLockMode.ROW_SHARE,
+                || tables.accept(
+                        table,
+                        key,
+                        TableLockMode.ROW_SHARE,
                         (seen, newest) -> NewestCatalog.isSearchable(key, seen, newest));
     }
 

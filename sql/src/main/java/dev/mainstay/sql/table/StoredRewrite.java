@@ -365,4 +365,25 @@ public final class StoredRewrite implements TableRewrite {
             return count;
         }
     }
+
+    @Override
+    public void refresh(Context context, Relation table, Query query) {
+        var rules = context.env().engine().tableRules().of(table);
+        long memory = StatementMemory.of(String.valueOf(context.env().setting("work_mem"))).work();
+        try (var execution = execution(context);
+                var differences =
+                        new RowDifferences(
+                                tables.writer(table, rules, execution),
+                                context.transaction(),
+                                memory)) {
+            try (var rows = queries.run(query, execution)) {
+                for (var row = rows.next(); row != null; row = rows.next()) {
+                    differences.addNew(row);
+                }
+            }
+            forEach(table, execution, differences::addStored);
+            differences.write();
+            context.transaction().awaitPipelinedLocks();
+        }
+    }
 }

@@ -140,6 +140,11 @@ public final class StoredTables implements TableAccess {
                 new TableWriter(layout, rules, execution, numbers, foreignKeys), foreignKeys);
     }
 
+    TableWriter writer(Relation table, Plan.RowRules rules, Execution execution) {
+        return new TableWriter(
+                layout(table, execution), rules, execution, numbers, foreignKeys(execution));
+    }
+
     ForeignKeyChecks foreignKeys(Execution execution) {
         return new ForeignKeyChecks(execution, layouts, numbers);
     }

@@ -50,6 +50,9 @@ public interface TableRewrite {
     /// number.
     long fill(Context context, Relation table, Query query);
 
+    /// Makes a table's rows equal to those of a query, and writes only the rows that differ.
+    void refresh(Context context, Relation table, Query query);
+
     /// Deletes the rows of a table or the entries of an index one by one. Returns false, and
     /// deletes nothing, if there are more than `count`.
     boolean clear(Context context, int storage, int count);

@@ -17,6 +17,7 @@
 /// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader], [IndexBuild], [KeySorter].
 /// - For concurrent index builds: [InvalidIndex], [IndexValidation].
 /// - For ANALYZE: [RowSampler], [ModifiedRowCounts].
+/// - For materialized views: [RowDifferences].
 /// - For monitoring: [TableCounts], [StoredSizes], [RowChangeTexts].
 @NullMarked
 package dev.mainstay.sql.table;
