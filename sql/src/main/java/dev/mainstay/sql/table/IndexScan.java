@@ -98,6 +98,9 @@ final class IndexScan implements Rows {
             @Nullable Object @Nullable [] row = null;
             if (keys.index().holdsRows()) {
                 row = shape.of(cursor);
+            } else if (plan.width() == 0) {
+                // Every entry of a valid index has its row.
+                row = Evaluator.NO_ROW;
             } else {
                 var key =
                         IndexKeys.rowKey(
