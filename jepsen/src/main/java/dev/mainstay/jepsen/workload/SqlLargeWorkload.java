@@ -8,39 +8,63 @@ import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
-/// Updates all rows of an indexed table in transactions that commit as intents, beside updates of
-/// single rows and readers on every node. [LargeTransactionChecker] describes the calls.
+/// Changes all rows of an indexed table, by an update that commits as intents or by a rewrite that
+/// is ingested, beside updates of single rows and readers on every node. [LargeTransactionChecker]
+/// describes the calls.
 final class SqlLargeWorkload implements Workload {
-
-    /// With its index entries an update writes three keys a row, which takes two parts.
-    private static final int ROWS = 2_000;
 
     private static final double REWRITES_PER_SECOND = 0.5;
     private static final double TOUCHES_PER_SECOND = 2;
     private static final double LOOKS_PER_SECOND = 1;
 
+    private final Kind kind;
     private final boolean isTidy;
 
-    SqlLargeWorkload() {
-        this(false);
+    /// The ways to add one to the generation of all rows.
+    enum Kind {
+        /// With its index entries an update writes three keys a row, which takes two parts.
+        LARGE(2_000, "updates", "update %s set generation = generation + 1"),
+
+        /// The table and its index are each large enough to be ingested as a file.
+        LOAD(20_000, "bulk loads", "alter table %s alter generation type int using generation + 1");
+
+        private final int rows;
+        private final String about;
+        private final String statement;
+
+        Kind(int rows, String about, String statement) {
+            this.rows = rows;
+            this.about = about;
+            this.statement = statement;
+        }
+
+        private String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    SqlLargeWorkload(Kind kind) {
+        this(kind, false);
     }
 
     /// @param isTidy true to drop the table at the end
-    private SqlLargeWorkload(boolean isTidy) {
+    private SqlLargeWorkload(Kind kind, boolean isTidy) {
+        this.kind = kind;
         this.isTidy = isTidy;
     }
 
     @Override
     public String name() {
-        return "sql-large";
+        return "sql-" + kind.label();
     }
 
     @Override
     public String about() {
-        return "(heavy) updates of a whole table over SQL: every node shows each whole or not at"
-                + " all";
+        return "(heavy) %s of a whole table over SQL: every node shows each whole or not at all"
+                .formatted(kind.about);
     }
 
     @Override
@@ -50,11 +74,11 @@ final class SqlLargeWorkload implements Workload {
 
     @Override
     public Workload harmless() {
-        return new SqlLargeWorkload(true);
+        return new SqlLargeWorkload(kind, true);
     }
 
-    private static String table(WorkloadTarget site) {
-        return SqlText.name(site, "large");
+    private String table(WorkloadTarget site) {
+        return SqlText.name(site, kind.label());
     }
 
     @Override
@@ -68,13 +92,13 @@ final class SqlLargeWorkload implements Workload {
                         .formatted(table),
                 "create index on %s (generation)".formatted(table),
                 "insert into %s select i, 0, 0 from generate_series(1, %d) i"
-                        .formatted(table, ROWS));
+                        .formatted(table, kind.rows));
     }
 
     @Override
     public List<Worker> workers(WorkloadTarget site) {
         var scope = new WorkloadScope(site, name());
-        var rewrite = "update %s set generation = generation + 1".formatted(table(site));
+        var rewrite = kind.statement.formatted(table(site));
         var touch = "update %s set touches = touches + 1 where id = %%d".formatted(table(site));
         var random = scope.random(0);
         List<Worker> workers = new ArrayList<>();
@@ -97,7 +121,7 @@ final class SqlLargeWorkload implements Workload {
                                         toucher,
                                         leader,
                                         "touch",
-                                        touch.formatted(1 + random.nextInt(ROWS))),
+                                        touch.formatted(1 + random.nextInt(kind.rows))),
                         leader::close));
         for (var node = 0; node < site.nodes(); node++) {
             workers.add(reader(scope, node, node % 2 == 0 ? "strict" : "local"));
@@ -114,7 +138,7 @@ final class SqlLargeWorkload implements Workload {
                         rows -> ReplyEvents.ok((long) rows, 0));
     }
 
-    private static Worker reader(WorkloadScope scope, int node, String mode) {
+    private Worker reader(WorkloadScope scope, int node, String mode) {
         var client = scope.client();
         var link = SqlLink.toNode(scope.site(), node, "ha.read_mode=" + mode);
         return new SteppingWorker(
@@ -125,7 +149,7 @@ final class SqlLargeWorkload implements Workload {
                 link::close);
     }
 
-    private static Optional<Object> look(
+    private Optional<Object> look(
             WorkloadTarget site, RecordingClient client, SqlLink link, CallMetadata where)
             throws InterruptedException {
         var select =
@@ -158,6 +182,6 @@ final class SqlLargeWorkload implements Workload {
 
     @Override
     public List<Checker> checkers() {
-        return List.of(new LargeTransactionChecker(ROWS), Availability.ofCalls());
+        return List.of(new LargeTransactionChecker(kind.rows), Availability.ofCalls());
     }
 }

@@ -32,7 +32,8 @@ public final class Workloads {
                         SqlIndexWorkload::new,
                         SqlCounterWorkload::new,
                         SqlReadsWorkload::new,
-                        SqlLargeWorkload::new)) {
+                        () -> new SqlLargeWorkload(SqlLargeWorkload.Kind.LARGE),
+                        () -> new SqlLargeWorkload(SqlLargeWorkload.Kind.LOAD))) {
             all.put(maker.get().name(), maker);
         }
         return all;

@@ -48,7 +48,8 @@ class WorkloadsTest {
                         "sql-indexes",
                         "sql-counter",
                         "sql-reads",
-                        "sql-large");
+                        "sql-large",
+                        "sql-load");
         for (var name : Workloads.names()) {
             var workload = Workloads.named(name);
 

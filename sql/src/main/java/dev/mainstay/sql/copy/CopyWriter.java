@@ -1,5 +1,6 @@
 package dev.mainstay.sql.copy;
 
+import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.memory.CheckedText;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.TextSlices;
@@ -26,6 +27,28 @@ public final class CopyWriter {
         private void sendTo(CopySink sink) {
             sink.write(buf, 0, count);
             reset();
+        }
+
+        // The inherited methods take a lock, and COPY TO calls them many times for each row.
+        @Override
+        @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+        public void write(int value) {
+            makeRoom(1);
+            buf[count++] = (byte) value;
+        }
+
+        @Override
+        @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+        public void write(byte[] bytes, int from, int length) {
+            makeRoom(length);
+            System.arraycopy(bytes, from, buf, count, length);
+            count += length;
+        }
+
+        private void makeRoom(int more) {
+            if (buf.length - count < more) {
+                buf = CheckedByteStream.grow(buf, (long) count + more);
+            }
         }
 
         private void number(int value) {

@@ -52,7 +52,8 @@ final class IndexEntryBuilder {
         return true;
     }
 
-    private boolean reads(int position) {
+    /// Returns whether the index needs the column at this position of the row.
+    boolean reads(int position) {
         for (int i = 0; i < columns.length; i++) {
             if (columns[i] == position + 1
                     || (rule != null && reads(rule.parts().get(i), position))) {

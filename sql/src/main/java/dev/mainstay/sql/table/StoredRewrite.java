@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Scans and rewrites stored rows for DDL. The statement holds the tables' locks, so nobody else
@@ -100,14 +102,20 @@ public final class StoredRewrite implements TableRewrite {
 
     /// Visits the newest version of every row. Each row gets a new array.
     private void forEach(Relation table, Execution execution, RowVisitor user) {
-        forEach(table, false, execution, user);
+        forEach(table, false, _ -> true, execution, user);
     }
 
     /// @param isOfSnapshot whether to visit the rows of the statement's snapshot instead
+    /// @param isWanted whether to decode the column at a position, or leave it null
     private void forEach(
-            Relation table, boolean isOfSnapshot, Execution execution, RowVisitor user) {
+            Relation table,
+            boolean isOfSnapshot,
+            IntPredicate isWanted,
+            Execution execution,
+            RowVisitor user) {
         var progress = execution.env().session().progress();
         var layout = tables.layout(table, execution);
+        int[] wanted = IntStream.range(0, layout.codec().columns()).filter(isWanted).toArray();
         var from = TableLayout.prefix(table.storage());
         var to = IndexKeys.endOfPrefix(from);
         var transaction = execution.transaction();
@@ -118,13 +126,7 @@ public final class StoredRewrite implements TableRewrite {
             while (rows.next()) {
                 progress.add(Progress.Counter.TUPLES_DONE, 1);
                 execution.checkCancelled();
-                user.take(
-                        rows.key(),
-                        layout.decode(
-                                rows.key(),
-                                rows.value(),
-                                rows.valueOffset(),
-                                execution.transaction()));
+                user.take(rows.key(), layout.decode(rows, wanted, transaction));
             }
         }
     }
@@ -145,10 +147,9 @@ public final class StoredRewrite implements TableRewrite {
             var keys = new IndexKeys(index, index.storage(), execution::type);
             var transaction = context.transaction();
             boolean isOfSnapshot = !index.isValid();
-            try (var build =
-                    new IndexBuild(
-                            layout, new IndexEntryBuilder(keys, rules, execution), execution)) {
-                forEach(table, isOfSnapshot, execution, build::addEntry);
+            var entries = new IndexEntryBuilder(keys, rules, execution);
+            try (var build = new IndexBuild(layout, entries, execution)) {
+                forEach(table, isOfSnapshot, entries::reads, execution, build::addEntry);
                 build.finish((key, value) -> {
                     var rowKey = IndexKeys.rowKey(table.storage(), key, value, 0);
                     var row =

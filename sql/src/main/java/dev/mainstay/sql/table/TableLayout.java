@@ -6,6 +6,7 @@ import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.row.RowCodec;
 import dev.mainstay.sql.row.RowFormat;
+import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.NamedTypes;
@@ -108,6 +109,21 @@ public final class TableLayout {
     @Nullable Object[] decode(byte[] key, byte[] value, int offset, Transaction transaction) {
         @Nullable Object[] row = new @Nullable Object[codec.columns()];
         codec.decodeAll(key, value, offset, row, LargeValues.chunks(transaction));
+        return row;
+    }
+
+    /// Decodes the columns of the cursor's row at these positions, and leaves the others null.
+    @Nullable Object[] decode(KeyCursor stored, int[] positions, Transaction transaction) {
+        if (positions.length == codec.columns()) {
+            return decode(stored.key(), stored.value(), stored.valueOffset(), transaction);
+        }
+        @Nullable Object[] row = new @Nullable Object[codec.columns()];
+        var chunks = LargeValues.chunks(transaction);
+        for (int position : positions) {
+            row[position] =
+                    codec.decode(
+                            stored.key(), stored.value(), stored.valueOffset(), position, chunks);
+        }
         return row;
     }
 

@@ -72,8 +72,7 @@ public final class Database {
     public Transaction begin(
             Isolation isolation, boolean isReadOnly, long lockTimeoutMillis, SessionLocks session) {
         var transaction =
-                new Transaction(
-                        store, ids::begin, owners, session, isolation, isReadOnly, heapLimit);
+                new Transaction(store, ids, owners, session, isolation, isReadOnly, heapLimit);
         transaction.setLockTimeout(lockTimeoutMillis);
         return transaction;
     }

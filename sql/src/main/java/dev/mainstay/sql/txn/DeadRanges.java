@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A marker's key is the catalog's byte, the marker's kind, and the start of the range. The value
 /// of a [#DEAD] marker is the end of the range. The value of a [#LOADING] marker is the id of the
-/// loading transaction, followed by the end of the range.
+/// load, followed by the end of the range.
 public final class DeadRanges {
 
     static final byte DEAD = CatalogPrefix.DEAD_RANGE;

@@ -49,7 +49,7 @@ final class OwnedLocks {
 
     private long timeoutNanos;
 
-    /// The id of the transaction if it stores rows ahead of its commit, else 0.
+    /// The id of the load if the transaction stores rows ahead of its commit, else 0.
     private long announced;
 
     /// Volatile, like the next three: written under `mutex` or by a canceller, read by any thread.

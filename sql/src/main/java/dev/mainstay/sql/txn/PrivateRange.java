@@ -65,7 +65,7 @@ final class PrivateRange {
     /// What the ranges of one transaction share.
     ///
     /// @param runBytes the size of a full tail
-    /// @param announcement tells the leader that the transaction is open, and returns its id
+    /// @param announcement tells the leader that the load is running, and returns its id
     /// @param onSend runs for each command that is sent
     record Host(
             ReplicatedStore store,

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Key ranges that only one transaction can see until it commits, such as a table that it has
@@ -30,6 +29,7 @@ final class PrivateRanges {
 
     private final ReplicatedStore store;
     private final WriteBuffer buffer;
+    private final LocalTransactionIds ids;
     private final PrivateRange.Host host;
 
     /// In the order in which they were added.
@@ -51,18 +51,38 @@ final class PrivateRanges {
 
     private boolean isStale;
 
+    /// The id in the markers, or 0. It is not the transaction's id, which changes if a new leader
+    /// refuses the first attempt to commit.
+    private long loadId;
+
     /// The ranges below this index are older than a savepoint. Their rows stay in the buffer,
     /// because a rollback could not take back rows that were sent ahead.
     private int kept;
 
     /// @param runBytes the size of the commands that carry sorted rows
-    /// @param announcement tells the leader that the transaction is open, and returns its id
     PrivateRanges(
-            ReplicatedStore store, WriteBuffer buffer, long runBytes, LongSupplier announcement) {
+            ReplicatedStore store,
+            WriteBuffer buffer,
+            long runBytes,
+            LocalTransactionIds ids,
+            OwnedLocks locks) {
+        this.ids = ids;
         this.store = store;
         this.buffer = buffer;
         int limited = (int) Math.min(runBytes, RUN_BYTES_MAX);
-        host = new PrivateRange.Host(store, buffer, limited, announcement, () -> isStale = true);
+        host =
+                new PrivateRange.Host(
+                        store, buffer, limited, () -> announce(locks), () -> isStale = true);
+    }
+
+    /// Tells the leader that the load is running, and returns its id.
+    private long announce(OwnedLocks locks) {
+        if (loadId == 0) {
+            loadId = store.newId();
+            ids.begin(loadId);
+        }
+        locks.announce(loadId);
+        return loadId;
     }
 
     /// Adds a range, which must be empty in the store and overlap no other.
@@ -179,7 +199,7 @@ final class PrivateRanges {
         settle();
         if (isStale) {
             if (!areOthersOpen) {
-                close();
+                closeViews();
             }
             views.put(command, store.open());
             isStale = false;
@@ -250,7 +270,13 @@ final class PrivateRanges {
         return ranges.stream().anyMatch(PrivateRange::isMarked);
     }
 
-    void close() {
+    /// Ends the load. The leader deletes the ranges whose markers are still there.
+    void end() {
+        ids.end(loadId);
+        closeViews();
+    }
+
+    private void closeViews() {
         views.values().forEach(ReadView::close);
         views.clear();
     }

@@ -11,7 +11,6 @@ import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.Map;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction: it reads a snapshot, buffers its writes, and commits as one log command that
@@ -65,7 +64,7 @@ public final class Transaction {
 
     Transaction(
             ReplicatedStore store,
-            LongConsumer begun,
+            LocalTransactionIds ids,
             LocalLockOwners owners,
             SessionLocks session,
             Isolation isolation,
@@ -74,13 +73,13 @@ public final class Transaction {
         this.store = store;
         this.heapLimit = heapLimit;
         buffer = new WriteBuffer(heapLimit);
-        number = new TransactionId(store, begun);
+        number = new TransactionId(store, ids::begin);
         this.session = session;
         this.locks = new OwnedLocks(owners, session.processId(), false);
 
         this.isolation = isolation;
         this.isReadOnly = isReadOnly;
-        privateRanges = new PrivateRanges(store, buffer, heapLimit / 2, this::announce);
+        privateRanges = new PrivateRanges(store, buffer, heapLimit / 2, ids, locks);
         readSet = new ReadSet(store, buffer, privateRanges, heapLimit / 2);
         tables = new TablesInUse(this, store, readSet);
         pendingLocks = new PendingLocks(this, store, this::isOwn);
@@ -260,11 +259,6 @@ public final class Transaction {
     private boolean isUnlimited() {
         isUnlimited = isUnlimited || store.allows(Feature.LARGE_TRANSACTIONS);
         return isUnlimited;
-    }
-
-    private long announce() {
-        locks.announce(number.publish());
-        return number.get();
     }
 
     /// Declares that no other transaction reads or writes the keys `from <= key < to` before this
@@ -483,7 +477,7 @@ public final class Transaction {
     /// Releases the locks, closes the snapshots and deletes the temporary files.
     void end() {
         locks.release();
-        privateRanges.close();
+        privateRanges.end();
         snapshots.close();
         buffer.close();
         readSet.close();

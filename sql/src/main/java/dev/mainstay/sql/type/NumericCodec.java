@@ -197,13 +197,14 @@ public final class NumericCodec implements Codec {
         if (scale > Numeric.MAX_SCALE) {
             throw invalid("scale");
         }
+        int shift = (weight - in.remaining() / 2 + 1) * NumericScale.GROUP + scale;
+        if (in.remaining() <= 6 && Math.abs(shift) <= 6) {
+            return decodeSmall(in, shift, isNegative, scale);
+        }
         var digits = new StringBuilder(isNegative ? "-0" : "0");
         int groups = 0;
         for (; in.hasRemaining(); groups++) {
-            int group = in.getShort();
-            if (group < 0 || group >= 10_000) {
-                throw invalid("digit");
-            }
+            int group = group(in);
             digits.append((char) ('0' + group / 1000))
                     .append((char) ('0' + group / 100 % 10))
                     .append((char) ('0' + group / 10 % 10))
@@ -216,6 +217,26 @@ public final class NumericCodec implements Codec {
                 ? Numeric.of(0, scale)
                 : Numeric.of(
                         new BigDecimal(unscaled, -exponent).setScale(scale, RoundingMode.DOWN));
+    }
+
+    /// Decodes at most three groups of digits, which fit a `long` after a shift by six places.
+    private static Numeric decodeSmall(ByteBuffer in, int shift, boolean isNegative, int scale) {
+        long unscaled = 0;
+        while (in.hasRemaining()) {
+            unscaled = unscaled * 10_000 + group(in);
+        }
+        for (int i = Math.abs(shift); i > 0; i--) {
+            unscaled = shift > 0 ? unscaled * 10 : unscaled / 10;
+        }
+        return Numeric.of(isNegative ? -unscaled : unscaled, scale);
+    }
+
+    private static int group(ByteBuffer in) {
+        int group = in.getShort();
+        if (group < 0 || group >= 10_000) {
+            throw invalid("digit");
+        }
+        return group;
     }
 
     @Override

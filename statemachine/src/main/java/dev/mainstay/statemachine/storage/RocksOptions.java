@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.ThreadLocalRandom;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -67,7 +68,7 @@ final class RocksOptions implements AutoCloseable {
             var options =
                     own(
                             family == ColumnFamily.CURRENT
-                                    ? compactingTombstones()
+                                    ? optionsOfCurrent(settings)
                                     : new ColumnFamilyOptions());
             setFamily(options, settings, tables);
             options.setLevel0FileNumCompactionTrigger(filesBeforeCompaction(family))
@@ -93,13 +94,21 @@ final class RocksOptions implements AutoCloseable {
         }
     }
 
-    /// Returns options under which a file with a dense stretch of tombstones is compacted at once.
-    /// Only [Options] can take such a collector.
-    private ColumnFamilyOptions compactingTombstones() {
+    /// Returns the options that only [ColumnFamily#CURRENT] has.
+    private ColumnFamilyOptions optionsOfCurrent(RocksSettings settings) {
+        // RocksDB rewrites each ingested file once, to clear its sequence number. The delay keeps
+        // that work away from the load. The Java API has no setter for it.
+        var delay = new Properties();
+        delay.setProperty("bottommost_file_compaction_delay", "600");
+        var family = own(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(delay));
+        // A flush spans all tables. With a small first level, its compaction leaves most of the
+        // ingested files in the last level alone.
+        family.setMaxBytesForLevelBase(settings.writeBufferBytes());
+        // A file with a dense stretch of tombstones is compacted at once.
         var collector =
                 TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                         32_768, 16_384, 0);
-        var options = own(new Options());
+        var options = own(new Options(database, family));
         options.setTablePropertiesCollectorFactory(List.of(own(collector)));
         return new ColumnFamilyOptions(options);
     }
