@@ -128,40 +128,44 @@ final class AnalyzeTables {
         // An unpopulated materialized view cannot be read.
         tables.removeIf(table -> !table.isPopulated());
         if (isWanted) {
-            var transaction = work.transaction();
-            // Only a scan sees the rows that the transaction has written itself.
-            boolean hasWritten = transaction.hasId();
-            var before = work.catalog().snapshot(transaction);
-            var editor = new CatalogEditor(database, transaction, work.catalog(), before);
-            for (var table : tables) {
-                var own = new EnumMap<Kind, Long>(Kind.class);
-                for (var kind : List.of(Kind.SCANS, Kind.READ)) {
-                    own.put(kind, activity.count(table.oid(), kind));
-                }
-                boolean isSampled = !hasWritten && isTooLargeToScan(table);
-                var statistics =
-                        isSampled
-                                ? sample(
-                                        database,
-                                        transaction,
-                                        table,
-                                        before,
-                                        work.env().statementMicros())
-                                : statistics(table);
-                editor.put(
-                        database.store().allows(Feature.AUTO_ANALYZE)
-                                ? statistics.after(
-                                        before.statistics(table.oid()), table.storage(), false)
-                                : statistics);
-                // ANALYZE's own scans must not count as sequential scans, which hint at a missing
-                // index.
-                own.forEach((kind, count) ->
-                        activity.count(
-                                table.oid(), kind, count - activity.count(table.oid(), kind)));
-                activity.note(table.oid(), Event.ANALYZE);
-            }
-            transaction.nextCommand();
+            analyze(tables);
         }
+    }
+
+    private void analyze(List<Relation> tables) {
+        var activity = work.env().engine().activity();
+        var transaction = work.transaction();
+        // Only a scan sees the rows that the transaction has written itself.
+        boolean hasWritten = transaction.hasId();
+        var before = work.catalog().snapshot(transaction);
+        var editor = new CatalogEditor(database, transaction, work.catalog(), before);
+        for (var table : tables) {
+            var own = new EnumMap<Kind, Long>(Kind.class);
+            for (var kind : List.of(Kind.SCANS, Kind.READ)) {
+                own.put(kind, activity.count(table.oid(), kind));
+            }
+            boolean isSampled = !hasWritten && isTooLargeToScan(table);
+            var statistics =
+                    isSampled
+                            ? sample(
+                                    database,
+                                    transaction,
+                                    table,
+                                    before,
+                                    work.env().statementMicros())
+                            : statistics(table);
+            editor.put(
+                    database.store().allows(Feature.AUTO_ANALYZE)
+                            ? statistics.after(
+                                    before.statistics(table.oid()), table.storage(), false)
+                            : statistics);
+            // ANALYZE's own scans must not count as sequential scans, which hint at a missing
+            // index.
+            own.forEach((kind, count) ->
+                    activity.count(table.oid(), kind, count - activity.count(table.oid(), kind)));
+            activity.note(table.oid(), Event.ANALYZE);
+        }
+        transaction.nextCommand();
     }
 
     /// A scan would read every large value, and a sample reads none.

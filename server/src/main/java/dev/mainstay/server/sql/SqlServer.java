@@ -182,11 +182,7 @@ public final class SqlServer implements AutoCloseable {
         accounts.open(sessions);
         var others = new CancelForwarder(gateway::membership, identity.member());
         var port = openPort(config, sessions, authenticators, rules, others);
-        var leaderWait =
-                new LeaderWait(
-                        gateway::status,
-                        dependencies.silentMillis,
-                        config.raft().electionTimeout());
+        var leaderWait = leaderWait(config, gateway, dependencies);
         port.setConnectionWaits(store::admit, leaderWait::await);
         return new SqlServer(
                 gateway,
@@ -202,6 +198,12 @@ public final class SqlServer implements AutoCloseable {
                 port,
                 leaderWait,
                 rules);
+    }
+
+    private static LeaderWait leaderWait(
+            NodeConfig config, Gateway gateway, Dependencies dependencies) {
+        return new LeaderWait(
+                gateway::status, dependencies.silentMillis, config.raft().electionTimeout());
     }
 
     private static RemoteSessionService.Service service(
