@@ -2,6 +2,7 @@ package dev.mainstay.sql.row;
 
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.memory.CheckedText;
+import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Oids;
@@ -312,6 +313,8 @@ abstract class ValueFormat {
         byte[] bytes(Object value) {
             var text = (String) value;
             ValueLimit.checkStorable(text.length());
+            // Storing asks for more room than reading will, so that a stored value can be dumped.
+            NodeHeap.OF_PROCESS.need(text.length() * 3L / 2);
             return CheckedText.encode(text, StandardCharsets.UTF_8);
         }
 

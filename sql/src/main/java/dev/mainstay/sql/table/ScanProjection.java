@@ -75,12 +75,23 @@ final class ScanProjection {
             }
         }
         hasLargeValues = codec.hasLargeValues(value, offset);
-        return hasLargeValues ? LargeValue.resolve(output, isFiltered) : output;
+        return hasLargeValues ? resolve(output, isFiltered) : output;
     }
 
     /// Reads the remaining large values of the last row, which has passed the filter.
     @Nullable Object[] complete(@Nullable Object[] row) {
-        return hasLargeValues ? LargeValue.resolve(row, _ -> true) : row;
+        return hasLargeValues ? resolve(row, _ -> true) : row;
+    }
+
+    /// Reads large values into the reused array, so that the next row frees them before it reads
+    /// its own.
+    private static @Nullable Object[] resolve(@Nullable Object[] row, IntPredicate isWanted) {
+        for (int i = 0; i < row.length; i++) {
+            if (row[i] instanceof LargeValue large && isWanted.test(i)) {
+                row[i] = large.value();
+            }
+        }
+        return row;
     }
 
     private @Nullable Object system(
