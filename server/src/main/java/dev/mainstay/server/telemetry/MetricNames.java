@@ -99,13 +99,11 @@ final class MetricNames {
                             "durable_index",
                             "Applied log entries whose changes are flushed to disk."),
                     gauge("store.revision", "revision", "Revision of the state."),
-                    gauge(
+                    plain(
                             "store.staging_transactions",
-                            "staging_transactions",
                             "Large transactions that are being replicated ahead of their commit."),
-                    gauge(
+                    plain(
                             "store.unfolded_transactions",
-                            "unfolded_transactions",
                             "Large transactions that are committed and not yet folded."),
                     counter("store.lsn", "applied_bytes", "Bytes of commands that were applied."),
                     plain("store.bytes_on_disk", "Bytes of the state on disk."),
