@@ -12,8 +12,8 @@ import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.List;
 
-/// Lets a large COPY load an empty table without the size limit of a transaction. It truncates the
-/// table, which gives it new storage whose rows can be sent ahead of the commit.
+/// Lets a large COPY load an empty table by the bulk path. It truncates the table, which gives it
+/// new storage whose rows can be sent ahead of the commit.
 final class FreshTable {
 
     private final SessionContext context;

@@ -104,6 +104,9 @@ final class RocksOptions implements AutoCloseable {
         // A flush spans all tables. With a small first level, its compaction leaves most of the
         // ingested files in the last level alone.
         family.setMaxBytesForLevelBase(settings.writeBufferBytes());
+        // Each piece of a dropped table is a range tombstone, and readers sort all of a memtable's
+        // range tombstones again after each new one.
+        family.setMemtableMaxRangeDeletions(1_000);
         // A file with a dense stretch of tombstones is compacted at once.
         var collector =
                 TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(

@@ -172,4 +172,17 @@ final class EmptyRangesTest {
 
         Await.until(() -> store.gauges().getOrDefault("bytes_on_disk", 1L) == 0);
     }
+
+    @Test
+    void theRangeTombstonesOfADroppedTable_doNotPileUpInTheMemtable() {
+        write(5_000, 5_001, true);
+        for (int piece = 0; piece < 1_100; piece++) {
+            try (var batch = store.newBatch()) {
+                batch.deleteRange(CURRENT, bytes(key(piece)), bytes(key(piece + 1)));
+                store.write(batch);
+            }
+        }
+
+        Await.until(() -> store.gauges().getOrDefault("bytes_on_disk", 0L) > 0);
+    }
 }

@@ -102,4 +102,15 @@ final class FileIngestionTest {
 
         assertThat(Bytes.entries(store, CURRENT)).containsOnlyKeys("b").containsValue("old");
     }
+
+    @Test
+    void aCheckpoint_hasTheIngestedRows_andKeepsThemWhenItIsOpened() {
+        ingest("b", "c");
+        store.checkpoint(root.resolve("image"));
+        ingest("d");
+
+        try (var image = RocksByteStore.open(root.resolve("image"), RocksSettings.DEFAULT)) {
+            assertThat(all(image)).containsExactly("b", "c");
+        }
+    }
 }
