@@ -153,8 +153,10 @@ public final class Node implements AutoCloseable {
                                 config.limits().watchProgressInterval()),
                         PortUnification::hangUp);
         sqlDependencies = createSqlDependencies();
-        http = HttpPort.open(config, gateway, metrics, openGrpc());
+        var httpSecurity = openGrpc();
         sql = SqlServer.open(config, identity, gateway, sqlDependencies, authenticators, accounts);
+        // The health checks open last, so that a node that is ready accepts every client.
+        http = HttpPort.open(config, gateway, metrics, httpSecurity);
         scheduleUpkeep(exposure);
         registerGauges();
     }
