@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/// Keeps the ranges of a read set few enough for memory and for one command, as PostgreSQL promotes
-/// predicate locks. Coarser ranges can only add serialization failures.
+/// Keeps the ranges of a read set few and short enough for memory and for one command, as
+/// PostgreSQL promotes predicate locks. Coarser ranges can only add serialization failures.
 final class ReadRanges {
 
     /// A read set is coarsened when it has so many ranges.
@@ -18,7 +18,32 @@ final class ReadRanges {
     /// The length of the prefix that the keys of one table or index share.
     private static final int STORAGE_PREFIX = 1 + Integer.BYTES;
 
+    /// The longest bound of a range. With [#COUNT_MAX], it limits the ranges to 4 MB.
+    private static final int BOUND_BYTES_MAX = 256;
+
     private ReadRanges() {}
+
+    /// Returns a range with short bounds that covers the given one.
+    static KeyRange shorten(KeyRange range) {
+        var from = range.from();
+        var to = range.to();
+        return new KeyRange(
+                from.length() > BOUND_BYTES_MAX
+                        ? Key.wrap(Arrays.copyOf(from.bytes(), BOUND_BYTES_MAX))
+                        : from,
+                to != null && to.length() > BOUND_BYTES_MAX ? shortKeyAbove(to) : to);
+    }
+
+    /// The key's first byte names its keyspace, and is never 255.
+    private static Key shortKeyAbove(Key key) {
+        int length = BOUND_BYTES_MAX;
+        while (key.bytes()[length - 1] == (byte) 0xFF) {
+            length--;
+        }
+        var above = Arrays.copyOf(key.bytes(), length);
+        above[length - 1]++;
+        return Key.wrap(above);
+    }
 
     /// Returns ranges that cover the given ones. Ranges that overlap are joined. If that leaves too
     /// many, neighbours within one table or index are joined in pairs.

@@ -179,7 +179,7 @@ public final class ReadSet {
         if (privateRanges.contains(range.from().bytes())) {
             return;
         }
-        addRange(range, revision);
+        addRange(ReadRanges.shorten(range), revision);
         if (ranges.size() >= rangesMax) {
             ranges = ReadRanges.coarsen(ranges);
             rangesMax = Math.max(ReadRanges.COUNT_MAX, ranges.size() * 3 / 2);

@@ -247,6 +247,25 @@ class SpilledTransactionTest {
         assertCommit(transaction, true);
     }
 
+    @ParameterizedTest
+    @CsvSource({"120", "255"})
+    void commit_conflicts_whenARangeWithLongBoundsHasChanged(int filler) {
+        var from = Arrays.copyOf(key(7), 3_000);
+        Arrays.fill(from, key(7).length, from.length, (byte) filler);
+        var transaction = begin(Isolation.SERIALIZABLE);
+        transaction.scan(from, Arrays.copyOf(from, from.length + 1), false).close();
+        transaction.put(key(99_999), bytes("own"));
+        commit(from, "other");
+
+        assertThat(transaction.readSet().ranges())
+                .singleElement()
+                .satisfies(range -> {
+                    assertThat(range.from().length()).isLessThanOrEqualTo(256);
+                    assertThat(range.to()).isNotNull().matches(to -> to.length() <= 256);
+                });
+        assertCommit(transaction, true);
+    }
+
     private void assertCommit(Transaction transaction, boolean conflicts) {
         if (conflicts) {
             assertThatThrownBy(() -> database.commit(transaction))
