@@ -1,11 +1,11 @@
 package dev.mainstay.sql.copy;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.memory.CheckedText;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.TextSlices;
 import java.io.ByteArrayOutputStream;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ public final class CopyWriter {
     private final Line line = new Line();
 
     /// The current row up to the end of its last large value. `line` has the rest.
-    private final List<ByteSlices> parts = new ArrayList<>();
+    private final List<ByteSlices> parts = new CheckedList<>();
 
     /// The bytes of one row, which go to the sink without a copy.
     private static final class Line extends ByteArrayOutputStream {
