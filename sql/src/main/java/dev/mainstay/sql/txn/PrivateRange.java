@@ -118,12 +118,18 @@ final class PrivateRange {
             tailCommand = command;
             tailDepth = depth;
         }
-        if (isFull(tail, key, value, host.runBytes)) {
+        if (isFull(tail, key, value, runBytes())) {
             send(tail.take());
         }
         tailStart = tail.count() == 0 ? key : tailStart;
         tail.add(key, value);
         return true;
+    }
+
+    /// Returns the size of a full run. The smaller size still gets a log entry of its own, which a
+    /// run needs to become a file.
+    private int runBytes() {
+        return pipeline != null && pipeline.isYielding() ? host.runBytes / 3 : host.runBytes;
     }
 
     private static boolean isFull(SortedRun.Builder run, byte[] key, byte[] value, int bytesMax) {
@@ -174,7 +180,7 @@ final class PrivateRange {
             }
             if (run.count() == 0) {
                 boolean isBeyond = Arrays.compareUnsigned(key, highestSent) > 0;
-                runBytes = isBeyond ? host.runBytes : Math.min(host.runBytes, PIECE_BYTES / 2);
+                runBytes = isBeyond ? runBytes() : Math.min(host.runBytes, PIECE_BYTES / 2);
             }
             run.add(key, put.value());
         }

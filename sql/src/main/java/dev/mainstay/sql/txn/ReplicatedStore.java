@@ -152,6 +152,12 @@ public interface ReplicatedStore {
         /// @param check gets the verdict, possibly during a later call, and may throw
         void send(Command command, long bytes, Consumer<Verdict> check);
 
+        /// Returns whether other transactions are committing, which wait less behind small
+        /// commands.
+        default boolean isYielding() {
+            return false;
+        }
+
         /// Waits until this node has applied all commands.
         void finish();
     }

@@ -17,13 +17,19 @@ import java.util.function.LongConsumer;
 final class BulkCommands implements ReplicatedStore.Pipeline {
     private static final int IN_FLIGHT_MAX = 3;
 
+    /// For how many commands the pipeline yields after another transaction has committed.
+    private static final int YIELDING_COMMANDS = 16;
+
     private final Gateway gateway;
     private final LongConsumer pacing;
     private final long timeoutNanos;
     private final Deque<InFlight> inFlight = new ArrayDeque<>();
 
-    /// The revision at the last [#send].
+    /// The highest revision in a verdict so far, or 0.
     private long revision;
+
+    /// For how many more verdicts the pipeline yields.
+    private int yielding;
 
     private record InFlight(RetriedCommand command, Consumer<Verdict> check) {}
 
@@ -32,15 +38,11 @@ final class BulkCommands implements ReplicatedStore.Pipeline {
         this.gateway = gateway;
         this.pacing = pacing;
         this.timeoutNanos = timeoutNanos;
-        revision = gateway.since();
     }
 
     @Override
     public void send(Command command, long bytes, Consumer<Verdict> check) {
-        long now = gateway.since();
-        boolean areOthersWriting = now - revision > IN_FLIGHT_MAX;
-        revision = now;
-        awaitAllBut(areOthersWriting ? 0 : IN_FLIGHT_MAX - 1);
+        awaitAllBut(isYielding() ? 0 : IN_FLIGHT_MAX - 1);
         pacing.accept(bytes);
         inFlight.add(new InFlight(new RetriedCommand(gateway, command, timeoutNanos), check));
     }
@@ -53,7 +55,26 @@ final class BulkCommands implements ReplicatedStore.Pipeline {
     private void awaitAllBut(int count) {
         while (inFlight.size() > count) {
             var oldest = inFlight.remove();
-            oldest.check.accept(CommitVerdicts.ofPart(oldest.command.await()));
+            var verdict = CommitVerdicts.ofPart(oldest.command.await());
+            switch (verdict) {
+                case Verdict.Committed own -> observe(own.revision() - 1, own.revision());
+                case Verdict.Done own -> observe(own.revision(), own.revision());
+                default -> {}
+            }
+            oldest.check.accept(verdict);
         }
+    }
+
+    /// Takes the revisions before and after a command. A gap since the last command shows that
+    /// another transaction has committed.
+    private void observe(long before, long after) {
+        yielding =
+                revision != 0 && before > revision ? YIELDING_COMMANDS : Math.max(0, yielding - 1);
+        revision = Math.max(revision, after);
+    }
+
+    @Override
+    public boolean isYielding() {
+        return yielding > 0;
     }
 }

@@ -34,6 +34,7 @@ class BulkCommandsTest {
     private final List<Verdict> verdicts = new ArrayList<>();
     private final List<Long> paced = new ArrayList<>();
     private final BulkCommands bulk;
+    private Verdict next = DONE;
 
     BulkCommandsTest() {
         gateway.answerWrites(this::answer);
@@ -43,7 +44,7 @@ class BulkCommandsTest {
     private Outcome answer(Command command) {
         proposed.add(command.id().low());
         var failure = failures.poll();
-        var result = new CommandResult(command.id(), DONE, false, List.of());
+        var result = new CommandResult(command.id(), next, false, List.of());
         return failure == null
                 ? new Outcome.Applied(1, new LogIndex(1), result)
                 : new Outcome.NotApplied(failure);
@@ -101,5 +102,21 @@ class BulkCommandsTest {
                 .isPositive()
                 .isLessThan(BulkPacing.pauseNanos(1, 1 << 20) / 10);
         assertThat(BulkPacing.pauseNanos(50, 1 << 20)).isEqualTo(BulkPacing.pauseNanos(2, 1 << 20));
+    }
+
+    @Test
+    void aSingleCommitOfAnotherTransaction_leavesOneCommandInFlight() {
+        for (long revision : new long[] {5, 6, 8}) {
+            assertThat(bulk.isYielding()).isFalse();
+            next = new Verdict.Committed(revision, true);
+            send(revision);
+            bulk.finish();
+        }
+
+        send(9);
+        send(10);
+
+        assertThat(bulk.isYielding()).isTrue();
+        assertThat(verdicts).hasSize(4);
     }
 }
