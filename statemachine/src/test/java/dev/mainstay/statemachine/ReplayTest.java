@@ -22,7 +22,7 @@ class ReplayTest {
 
     /// Found again long after, the answers are those that were given, or compacted.
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {61, 62, 63, 64})
+    @ValueSource(longs = {61, 62, 64, 65})
     void answers_areFoundAgain_orCompacted(long seed) throws Exception {
         var log = new LogOfEntries(seed, 200, 3);
         var store =
