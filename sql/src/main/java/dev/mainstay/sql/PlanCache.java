@@ -5,8 +5,8 @@ import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.time.DateTimeKeywords;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Caches plans by statement text for as long as the catalog is unchanged. Thread-safe.
@@ -19,9 +19,6 @@ final class PlanCache {
     private static final long MEASURED_BYTES_MIN = 128 << 10;
 
     private static final int KEPT_LENGTH_MAX = 10_000;
-
-    /// Literals that mean a different time in each statement.
-    private static final List<String> MOMENTS = List.of("now", "today", "tomorrow", "yesterday");
 
     /// Everything that a plan depends on, except for the catalog's contents.
     ///
@@ -40,7 +37,8 @@ final class PlanCache {
     /// Returns the cache key, or null if the plan must not be cached or is not worth it.
     static @Nullable PlanKey key(
             StatementSource source, List<Integer> types, StatementContext work) {
-        if (source.text().length() > KEPT_LENGTH_MAX || meansMoment(source.text())) {
+        if (source.text().length() > KEPT_LENGTH_MAX
+                || DateTimeKeywords.meansMoment(source.text())) {
             return null;
         }
         return new PlanKey(
@@ -50,23 +48,6 @@ final class PlanCache {
                 work.env().catalog().searchPath(),
                 work.settings().limits().texts(),
                 work.settings().limits().planner());
-    }
-
-    /// Whether the text may contain a literal such as `'now'`. A call of `now()` does not count.
-    private static boolean meansMoment(String text) {
-        if (text.indexOf('\'') < 0) {
-            return false;
-        }
-        var lower = text.toLowerCase(Locale.ROOT);
-        for (var word : MOMENTS) {
-            for (int at = lower.indexOf(word); at >= 0; at = lower.indexOf(word, at + 1)) {
-                int end = at + word.length();
-                if (end == lower.length() || lower.charAt(end) != '(') {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 
     @Nullable PlannedStatement find(PlanKey key, long epoch, TableActivity tables) {

@@ -84,10 +84,14 @@ final class ComparisonAnalyzer {
         boolean isNot = operation.kind() == AExprKind.NOT_DISTINCT;
         var left = operation.lexpr();
         if (isNull(operation.rexpr()) || isNull(left)) {
-            // A comparison with a literal NULL becomes IS [NOT] NULL.
+            // A comparison with a literal NULL becomes IS [NOT] NULL, but ignores the fields of a
+            // row.
             var other = isNull(operation.rexpr()) && left != null ? left : operation.rexpr();
-            return ExpressionAnalyzer.analyze(
-                    scope, new Expression.NullTest(other, !isNot, operation.location()));
+            return new Expr.NullTest(
+                    ExpressionAnalyzer.analyze(scope, other),
+                    !isNot,
+                    false,
+                    operation.location() + 1);
         }
         var first = left(scope, operation);
         var second = ExpressionAnalyzer.analyze(scope, operation.rexpr());

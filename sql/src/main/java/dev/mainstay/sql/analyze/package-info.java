@@ -26,7 +26,8 @@
 /// **Expressions:** [ExpressionAnalyzer], [LiteralAnalyzer], [ComparisonAnalyzer],
 /// [RowComparisonAnalyzer], [ConditionalAnalyzer], [ArrayAndFieldAnalyzer],
 /// [JsonSubscriptAnalyzer], [SubLinkAnalyzer], [StoredExpressionAnalyzer],
-/// [RoutineExpressionAnalyzer], [ExprLocations], [ExpressionEquality], [QueryEquality].
+/// [RoutineExpressionAnalyzer], [ExprLocations], [ExpressionEquality], [QueryEquality],
+/// [Mutability].
 ///
 /// **Calls:** [FunctionCallAnalyzer], [FunctionLookup], [OperatorLookup], [OverloadResolution],
 /// [OverloadCandidate], [Polymorphism], [CallChecks], [SetReturningCalls], [AggregateAnalyzer],

@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
+import dev.mainstay.sql.analyze.Mutability;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.ExpressionLocations;
 import dev.mainstay.sql.catalog.BuiltInObjects;
@@ -12,11 +13,7 @@ import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.BuiltInOperators;
-import dev.mainstay.sql.function.BuiltInProcedures;
-import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.TypeKind;
-import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.Oids;
@@ -37,9 +34,6 @@ final class StoredSqlWriter {
         this.ddl = ddl;
     }
 
-    private static final int TEXT_AND_VALUE = 2003;
-    private static final int VALUE_AND_TEXT = 2004;
-
     /// An expression, with the SQL that the catalog stores for it.
     record Stored(String text, Expr expression, CatalogView catalog) {
 
@@ -58,70 +52,11 @@ final class StoredSqlWriter {
         }
 
         boolean isImmutable() {
-            return !ExprTree.contains(expression, this::hasSettings)
-                    && !ExprTree.contains(
-                            expression,
-                            part ->
-                                    function(part) != 0
-                                            && volatility(function(part)) != Volatility.IMMUTABLE
-                                            && !isFixedText(part))
-                    && !ExprTree.contains(expression, this::isStableRowComparison)
-                    && !ExprTree.contains(expression, part -> part instanceof Expr.SqlValue);
-        }
-
-        private boolean isStableRowComparison(Expr part) {
-            return part instanceof Expr.RowCompare rows
-                    && rows.operators().stream()
-                            .anyMatch(operator ->
-                                    volatility(BuiltInOperators.get(operator).function())
-                                            != Volatility.IMMUTABLE);
-        }
-
-        /// Returns whether this is `text || value` for a type whose text depends on no setting. The
-        /// operator's own volatility cannot tell that.
-        private boolean isFixedText(Expr part) {
-            return part instanceof Expr.OperatorCall call
-                    && (call.function() == TEXT_AND_VALUE || call.function() == VALUE_AND_TEXT)
-                    && call.arguments().stream()
-                            .allMatch(argument -> isTextFixed(argument.type(), "out"));
-        }
-
-        /// Returns whether this converts through a text that depends on settings, such as that of a
-        /// date.
-        private boolean hasSettings(Expr part) {
-            return part instanceof Expr.CoerceViaText via
-                    && !(isTextFixed(via.argument().type(), "out")
-                            && isTextFixed(via.type(), "in"));
-        }
-
-        private boolean isTextFixed(int oid, String direction) {
-            var type = catalog.type(oid);
-            while (type != null && type.kind() == TypeKind.DOMAIN) {
-                type = catalog.type(type.base());
-            }
-            return type != null && BuiltInProcedures.isTextFixed(type, direction);
+            return new Mutability(catalog).isImmutable(expression);
         }
 
         boolean isVolatile() {
-            return ExprTree.contains(
-                    expression,
-                    part ->
-                            part instanceof Expr.NextValue
-                                    || (function(part) != 0
-                                            && volatility(function(part)) == Volatility.VOLATILE));
-        }
-
-        private Volatility volatility(int function) {
-            return ProcedureCatalog.get(catalog, function).volatility();
-        }
-
-        private static int function(Expr part) {
-            return switch (part) {
-                case Expr.FunctionCall call -> call.function();
-                case Expr.OperatorCall call -> call.function();
-                case Expr.ScalarArrayCall call -> call.function();
-                default -> 0;
-            };
+            return new Mutability(catalog).isVolatile(expression);
         }
 
         /// Returns the objects, other than built-in ones, that the expression names, as references
@@ -148,12 +83,12 @@ final class StoredSqlWriter {
                                             oid.intValue(),
                                             0));
                         }
-                        if (QueryReferences.canBeDropped(function(part))) {
+                        if (QueryReferences.canBeDropped(Mutability.function(part))) {
                             found.add(
                                     new Reference(
                                             dependent,
                                             BuiltInObjects.CLASS_PROCEDURE,
-                                            function(part),
+                                            Mutability.function(part),
                                             0));
                         }
                         if (Integer.compareUnsigned(part.type(), CatalogKeys.FIRST_OID) >= 0) {

@@ -21,17 +21,32 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
     /// In the body of an inlined function, the preprocessed arguments of the call; else null.
     private final @Nullable List<Expr> callArguments;
 
+    /// Whether calls and parameters stay as they are: see [#forOutput].
+    private final boolean keepsKeys;
+
     /// @param scope the scope in which the expressions were written: that of `level`, or of an
     ///   inner level whose expression is computed here
     ExpressionPreprocessor(QueryLevel level, NameScope scope) {
-        this(level, scope, null);
+        this(level, scope, null, false);
     }
 
     private ExpressionPreprocessor(
-            QueryLevel level, NameScope scope, @Nullable List<Expr> callArguments) {
+            QueryLevel level,
+            NameScope scope,
+            @Nullable List<Expr> callArguments,
+            boolean keepsKeys) {
+        this.keepsKeys = keepsKeys;
         this.level = level;
         this.scope = scope;
         this.callArguments = callArguments;
+    }
+
+    /// Returns the preprocessor for the level's select list and HAVING. Grouping sets make their
+    /// keys NULL, so they must recognize them there. Inlining and parameter values would make a key
+    /// look like another expression, or merge it with the expression around it.
+    ExpressionPreprocessor forOutput() {
+        return new ExpressionPreprocessor(
+                level, scope, null, level.scope.query.groupingSets.size() > 1);
     }
 
     @Override
@@ -68,23 +83,29 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
         if (callArguments != null) {
             return callArguments.get(parameter.number() - 1);
         }
-        var value = level.planning.context.argument(parameter);
+        var value = keepsKeys ? null : level.planning.context.argument(parameter);
         return value == null ? withoutLocation(parameter) : value;
     }
 
     private Expr userFunction(Expr.FunctionCall written) {
         var call = (Expr.FunctionCall) inner(written);
-        var body = new ExpressionPreprocessor(level, scope, call.arguments());
-        var inlined = level.planning.inlining.inline(call, true, body);
+        var body = new ExpressionPreprocessor(level, scope, call.arguments(), false);
+        var inlined = keepsKeys ? null : level.planning.inlining.inline(call, true, body);
         return inlined == null ? withoutLocation(call) : inlined;
     }
 
     /// Removes the text location. A volatile call gets a unique number instead, so that it equals
-    /// no other call.
+    /// no other call, unless it repeats a call in GROUP BY.
     private Expr withoutLocation(Expr expression) {
         if (VolatilityCheck.isVolatileItself(expression)) {
             level.isVolatile = true;
-            return CanonicalExpressions.at(level.planning.newStamp(), expression);
+            var key =
+                    level.volatileKeys.isEmpty()
+                            ? null
+                            : level.volatileKeys.get(CanonicalExpressions.at(0, expression));
+            return key != null
+                    ? key
+                    : CanonicalExpressions.at(level.planning.newStamp(), expression);
         }
         return CanonicalExpressions.at(0, expression);
     }
@@ -125,7 +146,7 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
                     case Expr.Grouping e -> new Expr.Grouping(e.arguments(), 0, 0);
                     default -> throw new IllegalStateException("not an aggregate");
                 };
-        var prepared = new ExpressionPreprocessor(owner, scope).apply(moved);
+        var prepared = new ExpressionPreprocessor(owner, scope).forOutput().apply(moved);
         return owner == level ? prepared : level.parameter(owner, prepared);
     }
 

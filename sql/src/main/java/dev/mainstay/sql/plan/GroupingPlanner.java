@@ -270,7 +270,9 @@ final class GroupingPlanner {
         if (own != null) {
             return columns.get(own);
         }
-        int position = keyPositions.getOrDefault(expression, -1);
+        // A constant that only happens to equal a key keeps its value.
+        int position =
+                expression instanceof Expr.Const ? -1 : keyPositions.getOrDefault(expression, -1);
         if (position >= 0) {
             return columns.get(position);
         }

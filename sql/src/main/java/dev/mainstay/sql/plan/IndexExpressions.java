@@ -3,6 +3,7 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -105,6 +106,19 @@ record IndexExpressions(
         return index.parts().stream().anyMatch(this::isOutdated);
     }
 
+    /// Returns the operator family that describes the keys of a column, or 0 if none does. Keys
+    /// have the order of the column's own type, even under a class such as `bpchar_ops` on
+    /// `varchar`.
+    static int family(QueryLevel level, Relation.Part part) {
+        int family = OperatorFamilies.family(part.operatorClass(), part.type());
+        var type = level.planning.context.catalog().type(part.type());
+        while (type != null && type.kind() == TypeKind.DOMAIN) {
+            type = level.planning.context.catalog().type(type.base());
+        }
+        boolean isPadded = type != null && type.oid() == Oids.BPCHAR;
+        return LikePrefix.PADDED_FAMILIES.contains(family) && !isPadded ? 0 : family;
+    }
+
     /// Returns whether the index contains all rows that pass the filters.
     boolean isUsable(List<Clause> filters) {
         if (predicate == null) {
@@ -153,7 +167,7 @@ record IndexExpressions(
         if (isKnown || order.stream().anyMatch(key -> key.expression().equals(canonical))) {
             return;
         }
-        int family = OperatorFamilies.family(part.operatorClass(), part.type());
+        int family = family(graph.level, part);
         order.add(new Path.Order(canonical, family, part.isDescending(), part.areNullsFirst()));
     }
 }

@@ -297,8 +297,7 @@ final class IndexMatcher {
     }
 
     private int family(int position) {
-        var part = index.parts().get(position);
-        return OperatorFamilies.family(part.operatorClass(), part.type());
+        return IndexExpressions.family(source.table().level, index.parts().get(position));
     }
 
     private boolean isKey(Expr expression, int position) {

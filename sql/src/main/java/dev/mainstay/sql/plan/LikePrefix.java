@@ -19,7 +19,7 @@ public final class LikePrefix {
     /// The operator families of `text` and `char(n)`: the default one and that for patterns.
     private static final Set<Integer> TEXT_FAMILIES = Set.of(1994, 2095);
 
-    private static final Set<Integer> PADDED_FAMILIES = Set.of(426, 2097);
+    static final Set<Integer> PADDED_FAMILIES = Set.of(426, 2097);
 
     /// A regular expression with one group around everything, as from SIMILAR TO or psql.
     private static final Pattern WRAPPED = Pattern.compile("\\^\\((?:\\?:)?([^()|]*)\\)\\$");

@@ -86,10 +86,19 @@ final class OperatorFamilies {
         return family != null ? family : ALL.defaultFamily.getOrDefault(type, 0);
     }
 
+    static boolean isEquality(int operator) {
+        return of(operator).stream().anyMatch(member -> member.strategy() == EQUAL);
+    }
+
     /// Returns the family in which the operator is equality, or 0.
+    ///
+    /// A comparison of a local time with a moment does not count: when clocks change, several local
+    /// times equal one moment, so it proves neither uniqueness nor a sort order.
     static int equalityFamily(int operator) {
         for (var member : of(operator)) {
-            if (member.strategy() == EQUAL) {
+            if (member.strategy() == EQUAL
+                    && IndexBoundValues.isExact(member.left(), member.right())
+                    && IndexBoundValues.isExact(member.right(), member.left())) {
                 return member.family();
             }
         }

@@ -58,6 +58,9 @@ final class QueryLevel {
     /// Whether two runs with the same parameters may produce different rows.
     boolean isVolatile;
 
+    /// The volatile calls in GROUP BY, by their form without a unique number.
+    final Map<Expr, Expr> volatileKeys = new HashMap<>();
+
     /// Whether semi-joins keep the columns of their matching row, because a [Recheck] needs them.
     boolean keepsSemiJoinMatches;
 

@@ -1,12 +1,14 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +46,7 @@ final class QueryPlanner {
             steps = sorts.sorted(steps, keys(query.orderBy), top());
         } else {
             var source = new FromPlanner(level);
-            targets = targets(source.preparer);
+            targets = targets(source.preparer.forOutput());
             prepareLimit();
             steps = above(source, targets);
         }
@@ -79,22 +81,48 @@ final class QueryPlanner {
     }
 
     private List<Expr> targets(ExpressionPreprocessor preprocessor) {
+        var keys = groupingKeys(preprocessor);
         var targets = new ArrayList<Expr>(query.targets.size());
         int position = 0;
         for (var target : query.targets) {
             boolean isWanted = target.isJunk() || isWanted(target, position);
             position += target.isJunk() ? 0 : 1;
             var written = target.expression();
-            var expression =
-                    isWanted
-                            ? preprocessor.apply(written)
-                            : new Expr.Const(written.type(), written.typmod(), null, 0);
+            var expression = keys.get(target.group());
+            if (expression == null) {
+                expression =
+                        isWanted
+                                ? preprocessor.apply(written)
+                                : new Expr.Const(written.type(), written.typmod(), null, 0);
+            }
             targets.add(expression);
             if (target.group() != 0) {
                 grouped.put(target.group(), expression);
             }
         }
         return targets;
+    }
+
+    /// Preprocesses the keys of GROUP BY, by group number. They go first, so that their volatile
+    /// calls are recognized in the other targets and not computed again.
+    private Map<Integer, Expr> groupingKeys(ExpressionPreprocessor preprocessor) {
+        var groups = new HashSet<Integer>();
+        query.groupBy.forEach(clause -> groups.add(clause.group()));
+        var keys = new LinkedHashMap<Integer, Expr>();
+        for (var target : query.targets) {
+            if (groups.contains(target.group())) {
+                keys.put(target.group(), preprocessor.apply(target.expression()));
+            }
+        }
+        keys.values().forEach(this::noteVolatileCalls);
+        return keys;
+    }
+
+    private void noteVolatileCalls(Expr key) {
+        if (VolatilityCheck.isVolatileItself(key)) {
+            level.volatileKeys.putIfAbsent(CanonicalExpressions.at(0, key), key);
+        }
+        ExprTree.each(key, this::noteVolatileCalls);
     }
 
     /// Returns whether the column is used, or whether skipping it would change the result.
@@ -129,7 +157,8 @@ final class QueryPlanner {
     private List<PlanDraft> above(FromPlanner source, List<Expr> targets) {
         var pushdown = new Pushdown(query, targets, results(targets));
         pushdown.take(level.pushed);
-        pushdown.having.addAll(Simplifier.conjuncts(source.preparer.optional(query.having)));
+        pushdown.having.addAll(
+                Simplifier.conjuncts(source.preparer.forOutput().optional(query.having)));
         Pushdown.moveDown(query, pushdown.having, pushdown.where);
         source.restrict(pushdown.where);
         var having = pushdown.having.isEmpty() ? null : Simplifier.conjunction(pushdown.having);

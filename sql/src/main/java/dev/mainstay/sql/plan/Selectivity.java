@@ -76,7 +76,7 @@ final class Selectivity {
 
     private static boolean isRange(Expr condition) {
         return condition instanceof Expr.ScalarArrayCall call
-                ? OperatorFamilies.equalityFamily(call.operator()) == 0
+                ? !OperatorFamilies.isEquality(call.operator())
                 : condition instanceof Expr.RowCompare || range(condition) != 0;
     }
 
@@ -222,7 +222,7 @@ final class Selectivity {
     }
 
     private double array(Expr.ScalarArrayCall call) {
-        if (OperatorFamilies.equalityFamily(call.operator()) != 0 && !call.isAll()) {
+        if (OperatorFamilies.isEquality(call.operator()) && !call.isAll()) {
             return listed(call);
         }
         if (BuiltInOperators.get(call.operator()).name().equals("<>")) {

@@ -19,6 +19,7 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.Types;
+import dev.mainstay.sql.type.time.DateTimeKeywords;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -250,7 +251,11 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         var known = bodies.get(signature);
         if (known == null) {
             known = translate(signature);
-            bodies.put(signature, known);
+            // A SQL function reads a literal such as 'now' anew for each calling statement.
+            if (!(known instanceof SqlBody
+                    && DateTimeKeywords.meansMoment(signature.routine().source()))) {
+                bodies.put(signature, known);
+            }
         }
         return known;
     }

@@ -3,6 +3,7 @@ package dev.mainstay.sql.routine;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
+import dev.mainstay.sql.analyze.Mutability;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Routine;
@@ -22,6 +23,7 @@ import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.time.DateTimeKeywords;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -73,7 +75,9 @@ public final class SqlFunctionInliner {
     /// argument. Returns null if the function must be called.
     public @Nullable Expr expression(Expr.FunctionCall call) {
         var routine = inlinable(call);
-        if (routine == null || routine.returnsSet()) {
+        if (routine == null
+                || routine.returnsSet()
+                || (routine.isStrict() && hasNullArgument(call))) {
             return null;
         }
         return analyzed(
@@ -92,10 +96,24 @@ public final class SqlFunctionInliner {
                                             part ->
                                                     part instanceof Expr.Param p
                                                             && p.number() > call.arguments().size())
+                                    && isAsDeclared(routine, value)
                                     && (!routine.isStrict() || isStrict(value, call))
                             ? value
                             : null;
                 });
+    }
+
+    private static boolean hasNullArgument(Expr.FunctionCall call) {
+        return call.arguments().stream()
+                .anyMatch(
+                        argument -> argument instanceof Expr.Const known && known.value() == null);
+    }
+
+    /// An IMMUTABLE function may wrap a stable expression for an index. If it were inlined, that
+    /// expression would use the index in sessions whose settings give it other values.
+    private boolean isAsDeclared(Routine routine, Expr body) {
+        return routine.volatility() != Volatility.IMMUTABLE
+                || new Mutability(catalog).isImmutable(body);
     }
 
     /// Returns whether the body is NULL if any argument is.
@@ -284,6 +302,8 @@ public final class SqlFunctionInliner {
                         && routine.kind() == RoutineKind.FUNCTION
                         && !routine.isSecurityDefiner()
                         && routine.settings().isEmpty()
+                        // A cached plan would keep the time of a literal such as 'now'.
+                        && !DateTimeKeywords.meansMoment(routine.source())
                         && routine.inputTypes().size() == call.arguments().size();
         return isPlain ? routine : null;
     }

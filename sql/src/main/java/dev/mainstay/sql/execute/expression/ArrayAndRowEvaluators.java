@@ -3,6 +3,7 @@ package dev.mainstay.sql.execute.expression;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.Oids;
@@ -108,8 +109,8 @@ final class ArrayAndRowEvaluators {
         var parts = withDroppedFields(row, compiler);
         var fields = compiler.compile(parts);
         var plain = List.copyOf(CallEvaluators.types(parts, compiler));
-        boolean isNamed = row.names().size() == plain.size();
-        var types = isNamed ? NamedTypes.of(row.names(), plain) : plain;
+        var names = names(row, compiler);
+        var types = names.size() == plain.size() ? NamedTypes.of(names, plain) : plain;
         int type = row.type();
         return (left, right) -> {
             @Nullable Object[] values = new @Nullable Object[fields.length];
@@ -133,6 +134,20 @@ final class ArrayAndRowEvaluators {
             }
         }
         return parts;
+    }
+
+    /// Returns the names of the fields. Column aliases do not rename those of a named type.
+    private static List<String> names(Expr.Row row, ExpressionCompiler compiler) {
+        var type = compiler.type(row.type());
+        var relation =
+                type.kind() == TypeKind.COMPOSITE
+                        ? compiler.execution.catalog().relation(type.relation())
+                        : null;
+        return relation == null || relation.columns().size() != row.names().size()
+                ? row.names()
+                : relation.columns().stream()
+                        .map(column -> column.isDropped() ? "" : column.name())
+                        .toList();
     }
 
     private static Evaluator field(Expr.Field field, ExpressionCompiler compiler) {
