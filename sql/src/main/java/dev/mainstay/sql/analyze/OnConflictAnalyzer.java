@@ -128,7 +128,8 @@ final class OnConflictAnalyzer {
         for (var index : relation.indexes()) {
             if (index.isUnique()
                     && index.isReady()
-                    && (index.isValid() || isOfConstraint(relation, index))
+                    && (scope.analysis.catalog.isValidForWriters(index)
+                            || isOfConstraint(relation, index))
                     && plainColumns(scope, relation, index).equals(Set.copyOf(columns))) {
                 found.add(index.oid());
             }

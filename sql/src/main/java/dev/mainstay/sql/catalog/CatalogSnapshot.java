@@ -33,16 +33,20 @@ public final class CatalogSnapshot implements CatalogView {
     private final List<Integer> searchPath;
     private final int creationNamespace;
 
-    /// See [#ofSnapshot]; null if it is this catalog.
-    private final @Nullable CatalogSnapshot older;
+    /// Null unless this catalog is newer than its transaction's snapshot.
+    private final @Nullable Sources sources;
+
+    /// The catalog of a fixed snapshot, and the newest catalog before its adjustment to that
+    /// snapshot.
+    private record Sources(CatalogSnapshot seen, CatalogSnapshot newest) {}
 
     private CatalogSnapshot(
             CatalogContents contents,
             long epoch,
             List<Integer> searchPath,
             int creationNamespace,
-            @Nullable CatalogSnapshot older) {
-        this.older = older;
+            @Nullable Sources sources) {
+        this.sources = sources;
         this.contents = contents;
         this.epoch = epoch;
         this.searchPath = searchPath;
@@ -70,8 +74,11 @@ public final class CatalogSnapshot implements CatalogView {
     }
 
     /// Returns this catalog for a transaction whose snapshot has the older catalog `seen`.
-    CatalogSnapshot over(CatalogSnapshot seen) {
-        return new CatalogSnapshot(contents, epoch, searchPath, creationNamespace, seen);
+    ///
+    /// @param newest the committed catalog from which this one was adjusted
+    CatalogSnapshot over(CatalogSnapshot seen, CatalogSnapshot newest) {
+        return new CatalogSnapshot(
+                contents, epoch, searchPath, creationNamespace, new Sources(seen, newest));
     }
 
     /// Returns the keys under which the catalogs have different objects. That is quick for two
@@ -82,12 +89,19 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Override
     public CatalogSnapshot ofSnapshot() {
-        return older == null ? this : older.withSearchPath(searchPath, creationNamespace);
+        return sources == null ? this : sources.seen.withSearchPath(searchPath, creationNamespace);
+    }
+
+    @Override
+    public boolean isValidForWriters(Relation.Index index) {
+        var table = sources == null ? null : sources.newest.tableOfIndex(index.oid());
+        var newest = table == null ? null : table.index(index.oid());
+        return index.isValid() || (newest != null && newest.isValid());
     }
 
     /// Returns the same catalog with another [CatalogView#searchPath].
     public CatalogSnapshot withSearchPath(List<Integer> path, int creation) {
-        return new CatalogSnapshot(contents, epoch, List.copyOf(path), creation, older);
+        return new CatalogSnapshot(contents, epoch, List.copyOf(path), creation, sources);
     }
 
     /// Returns the settings of ALTER SYSTEM.

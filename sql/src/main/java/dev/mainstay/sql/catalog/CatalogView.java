@@ -30,6 +30,10 @@ public interface CatalogView {
     /// namespace.
     @Nullable Relation tableOfIndex(int namespace, String index);
 
+    /// Returns whether an index has the entries of all newest rows. Queries may be unable to use
+    /// such an index, because it is newer than their fixed snapshot.
+    boolean isValidForWriters(Relation.Index index);
+
     /// Returns the tables with a foreign key that refers to `table`.
     List<Relation> referencing(int table);
 

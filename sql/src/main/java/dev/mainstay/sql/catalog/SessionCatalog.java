@@ -104,7 +104,7 @@ public final class SessionCatalog {
                 }
             }
             var both = newest.with(objects.keySet(), objects::get, -CHANGES.incrementAndGet());
-            known = new Merged(seen.epoch(), newest.epoch(), both.over(seen));
+            known = new Merged(seen.epoch(), newest.epoch(), both.over(seen, newest));
             merged = known;
         }
         return known.snapshot;

@@ -174,7 +174,9 @@ final class ParentCheck {
                 return false;
             }
         }
-        if (transaction.writerLocks().isAfterSnapshot(entry)) {
+        // REINDEX CONCURRENTLY may have built the entries after the snapshot.
+        boolean isIndexNewer = !index.index().isValid();
+        if (!isIndexNewer && transaction.writerLocks().isAfterSnapshot(entry)) {
             return false;
         }
         var row = index.index().holdsRows() ? entry : null;
@@ -189,10 +191,29 @@ final class ParentCheck {
             var owner = owner(parent, index, entry, found);
             if (Arrays.equals(owner, row)) {
                 transaction.readSet().expectPresent(entry);
-                return true;
+                return !isIndexNewer || isVisible(parent, index, entry, owner);
             }
             row = owner;
         }
+    }
+
+    /// Returns whether the transaction sees a locked parent with the key of its index entry.
+    private boolean isVisible(TableLayout parent, IndexKeys index, byte[] entry, byte[] row) {
+        var transaction = execution.transaction();
+        var newest = transaction.getNewest(row);
+        if (newest != null && newest.revision() == 0) {
+            return true;
+        }
+        var seen = transaction.getCommitted(row);
+        if (seen == null) {
+            return false;
+        }
+        var columns = index.index().parts().stream().map(part -> part.column()).toList();
+        @Nullable Object[] values =
+                ForeignKeyChecks.values(
+                        columns, parent.decode(row, seen.value(), seen.offset(), transaction));
+        return Arrays.equals(
+                entry, index.prefix(new KeyBuilder(), values, values.length).toByteArray());
     }
 
     /// Returns the child's values in the order and with the types of the parent's index, or null if
