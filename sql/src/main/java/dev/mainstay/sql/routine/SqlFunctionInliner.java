@@ -225,6 +225,7 @@ public final class SqlFunctionInliner {
                         .toList();
         // A single column of a row type may be the whole result row.
         if (results.size() != entry.types().size()
+                || hasGroupingSets(query)
                 || (results.size() == 1 && isRow(results.getFirst().type()))
                 || AccessControl.accesses(query, catalog).stream()
                         .anyMatch(use -> use.purpose() != TableUse.Purpose.READ)) {
@@ -254,6 +255,22 @@ public final class SqlFunctionInliner {
             outer.targets.add(new Query.Target(column, entry.columns().get(i), 0, false, 0, 0, 0));
         }
         return isConverted ? outer : query;
+    }
+
+    /// Grouping sets tell their keys apart by comparing them, and arguments could make them equal.
+    private static boolean hasGroupingSets(Query query) {
+        boolean[] isFound = {query.groupingSets.size() > 1};
+        QueryTree.eachSubquery(query, inner -> isFound[0] |= hasGroupingSets(inner));
+        QueryTree.each(
+                query,
+                expression ->
+                        isFound[0] |=
+                                ExprTree.contains(
+                                        expression,
+                                        part ->
+                                                part instanceof Expr.SubLink link
+                                                        && hasGroupingSets(link.query())));
+        return isFound[0];
     }
 
     private boolean isRow(int type) {
