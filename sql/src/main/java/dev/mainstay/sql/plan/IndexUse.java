@@ -2,7 +2,6 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.plan.tree.IndexCondition;
-import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import java.util.List;
 
