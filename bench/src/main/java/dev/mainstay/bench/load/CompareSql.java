@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// `bench/compare sql`: runs pgbench alternately on PostgreSQL and on three Mainstay nodes, all on
+/// `bench/compare sql`: runs the same loads alternately on PostgreSQL and on three Mainstay nodes, all on
 /// this machine. PostgreSQL has two streaming standbys, one of which must have each commit on disk.
 public final class CompareSql {
 
@@ -28,21 +28,33 @@ public final class CompareSql {
                     "mode", "prepared",
                     "loads", "");
 
-    private static final Pattern RATE = Pattern.compile("tps = ([0-9.]+) \\(without");
-    private static final Pattern FAILED = Pattern.compile("failed transactions: ([0-9]+)");
-
     private static final String UPDATE =
             """
             \\set aid random(1, 100000 * :scale)
-            update pgbench_accounts set abalance = abalance + 1 where aid = :aid;
+            UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :aid;
             """;
+
+    private static final String QUEUE =
+            """
+            INSERT INTO job (task) VALUES ('send');
+            DELETE FROM job WHERE id = (SELECT id FROM job ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED);
+            """;
+
+    private static final int WARMUP_CLIENTS = 16;
 
     private final Options options;
 
     /// For each load and client count, one pair of rates per round: PostgreSQL's, then Mainstay's.
     private final Map<String, List<double[]>> rates = new LinkedHashMap<>();
 
-    private record Side(String product, Map<String, String> environment) {}
+    /// Work that clients repeat for some seconds.
+    private interface Load {
+        double rate(SqlLoads side, int clients, int seconds) throws IOException;
+    }
+
+    private interface Measurement {
+        double rate(SqlLoads side) throws IOException;
+    }
 
     private CompareSql(Options options) {
         this.options = options;
@@ -53,45 +65,38 @@ public final class CompareSql {
     }
 
     private void run() throws IOException {
-        var script = Files.createTempFile("mainstay-update", ".sql");
-        Files.writeString(script, UPDATE);
         try (var postgres = PostgresServers.start(2);
                 var mainstay = MainstayCluster.start(3, options.settings())) {
-            var sides =
-                    List.of(
-                            new Side("postgres", Map.of("PGPORT", "" + postgres.port(0))),
-                            new Side("mainstay", hosts(mainstay)));
+            var primary = Map.of("PGHOST", "127.0.0.1", "PGPORT", "" + postgres.port(0));
+            var sides = List.of(side(primary), side(hosts(mainstay)));
+            var loads = loads();
             for (var side : sides) {
-                pgbench(side, List.of("-i", "-q", "-s", options.text("scale")));
-            }
-            var loads = loads(script);
-            for (var load : loads.entrySet()) {
-                for (var side : sides) {
-                    measure(side, load.getValue(), "16", options.text("warmup"));
+                var _ = side.initialize();
+                var _ = side.psql("CREATE TABLE job (id bigserial PRIMARY KEY, task text)");
+                if (loads.keySet().stream().anyMatch(name -> name.startsWith("sysbench"))) {
+                    side.prepareSysbench();
+                }
+                for (var load : loads.values()) {
+                    var _ = load.rate(side, WARMUP_CLIENTS, options.number("warmup"));
                 }
             }
+            var measurements = measurements(loads);
             for (int round = 1; round <= options.number("rounds"); round++) {
-                for (var load : loads.entrySet()) {
-                    for (var clients : options.text("clients").split(",", -1)) {
-                        // The order of the two sides alternates.
-                        boolean isTurned = round % 2 == 0;
-                        double first =
-                                measure(sides.get(isTurned ? 1 : 0), load.getValue(), clients);
-                        double second =
-                                measure(sides.get(isTurned ? 0 : 1), load.getValue(), clients);
-                        add(
-                                round,
-                                load.getKey() + ", " + clients,
-                                isTurned
-                                        ? new double[] {second, first}
-                                        : new double[] {first, second});
+                for (var measurement : measurements.entrySet()) {
+                    var pair = new double[2];
+                    // The order of the two sides alternates.
+                    for (int side : round % 2 == 0 ? List.of(1, 0) : List.of(0, 1)) {
+                        pair[side] = measurement.getValue().rate(sides.get(side));
                     }
+                    add(round, measurement.getKey(), pair);
                 }
             }
-        } finally {
-            Files.delete(script);
         }
         System.out.println(table());
+    }
+
+    private SqlLoads side(Map<String, String> address) {
+        return new SqlLoads(address, options.number("scale"), options.text("mode"));
     }
 
     private static Map<String, String> hosts(MainstayCluster cluster) {
@@ -107,51 +112,47 @@ public final class CompareSql {
                 "PGTARGETSESSIONATTRS", "read-write");
     }
 
-    private Map<String, List<String>> loads(Path script) {
-        var all = new LinkedHashMap<String, List<String>>();
-        all.put("TPC-B", List.of("-b", "tpcb-like"));
-        all.put("update of one row", List.of("-f", script.toString()));
-        all.put("select of one row", List.of("-S"));
+    private Map<String, Load> loads() throws IOException {
+        var all = new LinkedHashMap<String, Load>();
+        all.put("TPC-B", (side, clients, seconds) -> side.builtin("tpcb-like", clients, seconds));
+        all.put("update of one row", (side, clients, seconds) -> side.script(UPDATE, clients, seconds));
+        all.put("select of one row", (side, clients, seconds) -> side.builtin("select-only", clients, seconds));
+        all.put("job queue", (side, clients, seconds) -> side.script(QUEUE, clients, seconds));
+        for (var test : List.of("oltp_read_only", "oltp_read_write")) {
+            all.put("sysbench " + test, (side, clients, seconds) -> side.sysbench(test, clients, seconds));
+        }
         all.keySet().removeIf(name -> !name.contains(options.text("loads")));
+        if (!SqlLoads.hasSysbench()
+                && all.keySet().removeIf(name -> name.startsWith("sysbench"))) {
+            System.out.println("sysbench is not installed, so its loads are left out");
+        }
         return all;
     }
 
-    private double measure(Side side, List<String> load, String clients) throws IOException {
-        return measure(side, load, clients, options.text("seconds"));
-    }
-
-    private double measure(Side side, List<String> load, String clients, String seconds)
-            throws IOException {
-        var arguments = new ArrayList<>(load);
-        arguments.addAll(List.of("-n", "-M", options.text("mode"), "-c", clients, "-T", seconds));
-        arguments.addAll(List.of("-j", clients.equals("1") ? "1" : "2"));
-        var said = pgbench(side, arguments);
-        var rate = RATE.matcher(said);
-        var failed = FAILED.matcher(said);
-        if (!rate.find() || !failed.find() || !failed.group(1).equals("0")) {
-            throw new IOException(side.product + ": " + said);
-        }
-        return Double.parseDouble(rate.group(1));
-    }
-
-    private static String pgbench(Side side, List<String> arguments) throws IOException {
-        var line = new ArrayList<>(List.of("pgbench"));
-        line.addAll(arguments);
-        var environment = new LinkedHashMap<>(Map.of("PGHOST", "127.0.0.1", "PGUSER", "postgres"));
-        environment.putAll(side.environment);
-        environment.put("PGDATABASE", "postgres");
-        var ran = ExternalCommand.run(line, environment, "", Duration.ofMinutes(30));
-        if (!ran.succeeded()) {
-            throw new IOException(
-                    "%s: %s: %s".formatted(side.product, String.join(" ", line), ran.err()));
-        }
-        return ran.out();
+    private Map<String, Measurement> measurements(Map<String, Load> loads) {
+        var all = new LinkedHashMap<String, Measurement>();
+        loads.forEach((name, load) -> {
+            for (var clients : options.text("clients").split(",", -1)) {
+                all.put(
+                        name + ", " + clients,
+                        side -> load.rate(side, Integer.parseInt(clients), options.number("seconds")));
+            }
+        });
+        var bulk = new LinkedHashMap<String, Measurement>();
+        bulk.put("bulk: pgbench -i", SqlLoads::initialize);
+        bulk.put("bulk: CREATE TABLE AS", side -> side.bulk("DROP TABLE IF EXISTS copied", "CREATE TABLE copied AS TABLE pgbench_accounts"));
+        bulk.put("bulk: CREATE INDEX", side -> side.bulk("DROP INDEX IF EXISTS by_branch", "CREATE INDEX by_branch ON pgbench_accounts (bid, aid DESC)"));
+        bulk.put("bulk: COPY TO", side -> side.bulk("DROP INDEX IF EXISTS by_branch", "\\copy pgbench_accounts TO /dev/null"));
+        bulk.put("bulk: UPDATE of all rows", side -> side.bulk("DROP TABLE IF EXISTS copied", "UPDATE pgbench_accounts SET abalance = abalance + 1"));
+        bulk.keySet().removeIf(name -> !name.contains(options.text("loads")));
+        all.putAll(bulk);
+        return all;
     }
 
     private void add(int round, String name, double[] measured) {
         rates.computeIfAbsent(name, _ -> new ArrayList<>()).add(measured);
         System.out.printf(
-                "round %d  %-24s PostgreSQL %,8.0f/s  Mainstay %,8.0f/s  %.2f%n",
+                "round %d  %-30s PostgreSQL %,9.0f/s  Mainstay %,9.0f/s  %.2f%n",
                 round, name, measured[0], measured[1], measured[1] / measured[0]);
     }
 

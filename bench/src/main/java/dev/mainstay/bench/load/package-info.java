@@ -4,7 +4,8 @@
 /// The measuring loop is confined to one event loop, and everything else blocks its caller. A
 /// response is never counted without being checked.
 ///
-/// - `bench/compare`: [Compare], [CompareSql], [Target], [Generator], [Phase], [ComparisonReport].
+/// - `bench/compare`: [Compare], [Target], [Generator], [Phase], [ComparisonReport].
+/// - `bench/compare sql`: [CompareSql], [SqlLoads].
 /// - `bench/killloop`: [KillLoop], [SqlKillLoop], [AsyncKillLoop], their writers and readers, and
 ///   [WriteAudit].
 /// - `bench/soak`: [Soak], [MixedLoad], [Sampler], [Series].
