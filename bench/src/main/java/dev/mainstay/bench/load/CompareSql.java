@@ -1,21 +1,17 @@
 package dev.mainstay.bench.load;
 
-import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
-/// `bench/compare sql`: runs the same loads alternately on PostgreSQL and on three Mainstay nodes, all on
-/// this machine. PostgreSQL has two streaming standbys, one of which must have each commit on disk.
+/// `bench/compare sql`: runs the same loads alternately on PostgreSQL and on three Mainstay nodes,
+/// all on this machine. PostgreSQL has two streaming standbys, one of which must have each commit
+/// on disk.
 public final class CompareSql {
 
     private static final Map<String, String> OPTIONS =
@@ -115,15 +111,20 @@ public final class CompareSql {
     private Map<String, Load> loads() throws IOException {
         var all = new LinkedHashMap<String, Load>();
         all.put("TPC-B", (side, clients, seconds) -> side.builtin("tpcb-like", clients, seconds));
-        all.put("update of one row", (side, clients, seconds) -> side.script(UPDATE, clients, seconds));
-        all.put("select of one row", (side, clients, seconds) -> side.builtin("select-only", clients, seconds));
+        all.put(
+                "update of one row",
+                (side, clients, seconds) -> side.script(UPDATE, clients, seconds));
+        all.put(
+                "select of one row",
+                (side, clients, seconds) -> side.builtin("select-only", clients, seconds));
         all.put("job queue", (side, clients, seconds) -> side.script(QUEUE, clients, seconds));
         for (var test : List.of("oltp_read_only", "oltp_read_write")) {
-            all.put("sysbench " + test, (side, clients, seconds) -> side.sysbench(test, clients, seconds));
+            all.put(
+                    "sysbench " + test,
+                    (side, clients, seconds) -> side.sysbench(test, clients, seconds));
         }
         all.keySet().removeIf(name -> !name.contains(options.text("loads")));
-        if (!SqlLoads.hasSysbench()
-                && all.keySet().removeIf(name -> name.startsWith("sysbench"))) {
+        if (!SqlLoads.hasSysbench() && all.keySet().removeIf(name -> name.startsWith("sysbench"))) {
             System.out.println("sysbench is not installed, so its loads are left out");
         }
         return all;
@@ -135,15 +136,39 @@ public final class CompareSql {
             for (var clients : options.text("clients").split(",", -1)) {
                 all.put(
                         name + ", " + clients,
-                        side -> load.rate(side, Integer.parseInt(clients), options.number("seconds")));
+                        side ->
+                                load.rate(
+                                        side,
+                                        Integer.parseInt(clients),
+                                        options.number("seconds")));
             }
         });
         var bulk = new LinkedHashMap<String, Measurement>();
         bulk.put("bulk: pgbench -i", SqlLoads::initialize);
-        bulk.put("bulk: CREATE TABLE AS", side -> side.bulk("DROP TABLE IF EXISTS copied", "CREATE TABLE copied AS TABLE pgbench_accounts"));
-        bulk.put("bulk: CREATE INDEX", side -> side.bulk("DROP INDEX IF EXISTS by_branch", "CREATE INDEX by_branch ON pgbench_accounts (bid, aid DESC)"));
-        bulk.put("bulk: COPY TO", side -> side.bulk("DROP INDEX IF EXISTS by_branch", "\\copy pgbench_accounts TO /dev/null"));
-        bulk.put("bulk: UPDATE of all rows", side -> side.bulk("DROP TABLE IF EXISTS copied", "UPDATE pgbench_accounts SET abalance = abalance + 1"));
+        bulk.put(
+                "bulk: CREATE TABLE AS",
+                side ->
+                        side.bulk(
+                                "DROP TABLE IF EXISTS copied",
+                                "CREATE TABLE copied AS TABLE pgbench_accounts"));
+        bulk.put(
+                "bulk: CREATE INDEX",
+                side ->
+                        side.bulk(
+                                "DROP INDEX IF EXISTS by_branch",
+                                "CREATE INDEX by_branch ON pgbench_accounts (bid, aid DESC)"));
+        bulk.put(
+                "bulk: COPY TO",
+                side ->
+                        side.bulk(
+                                "DROP INDEX IF EXISTS by_branch",
+                                "\\copy pgbench_accounts TO /dev/null"));
+        bulk.put(
+                "bulk: UPDATE of all rows",
+                side ->
+                        side.bulk(
+                                "DROP TABLE IF EXISTS copied",
+                                "UPDATE pgbench_accounts SET abalance = abalance + 1"));
         bulk.keySet().removeIf(name -> !name.contains(options.text("loads")));
         all.putAll(bulk);
         return all;

@@ -69,7 +69,8 @@ final class SqlLoads {
     }
 
     static boolean hasSysbench() throws IOException {
-        return ExternalCommand.run(List.of("sh", "-c", "command -v sysbench"), Duration.ofMinutes(1))
+        return ExternalCommand.run(
+                        List.of("sh", "-c", "command -v sysbench"), Duration.ofMinutes(1))
                 .succeeded();
     }
 

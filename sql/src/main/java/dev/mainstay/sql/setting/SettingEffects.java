@@ -38,6 +38,7 @@ final class SettingEffects {
                     "idle_in_transaction_session_timeout",
                     "idle_session_timeout",
                     "lock_timeout",
+                    "maintenance_work_mem",
                     "plan_cache_mode",
                     "search_path",
                     "session_replication_role",

@@ -61,7 +61,7 @@ public final class Transition {
     /// unless they are unusually large.
     private static final int LEASE_KEYS_AHEAD = 10_000;
 
-    private final ByteReader rows;
+    private final AscendingReads rows;
     private final StateReader stored;
     private final VersionCache versions;
     private final RecentChanges recent;
@@ -74,8 +74,8 @@ public final class Transition {
 
     /// `rows` must always show the newest state.
     public Transition(ByteReader rows) {
-        this.rows = rows;
-        stored = new StateReader(new IntentOverlay(rows, () -> committed));
+        this.rows = new AscendingReads(rows);
+        stored = new StateReader(new IntentOverlay(this.rows, () -> committed));
         versions = new VersionCache(stored);
         recent = new RecentChanges(rows, RecentChanges.BYTES_MAX);
         outcomes = new Outcomes(rows);
@@ -272,12 +272,13 @@ public final class Transition {
             }
             case Ingest ingest -> RunIngestion.apply(ingest, draft);
             case Purge purge -> commits.purge(purge, draft);
-            case StageIntents part -> Commits.stage(part, draft);
+            case StageIntents part -> rows.during(() -> Commits.stage(part, draft));
             case CommitIntents commit -> commits.commit(commit, term, draft);
-            case FoldIntents fold -> {
-                draft.intents().foldNext(fold.txn(), fold.keys());
-                yield done(draft);
-            }
+            case FoldIntents fold ->
+                    rows.during(() -> {
+                        draft.intents().foldNext(fold.txn(), fold.keys());
+                        return done(draft);
+                    });
             case DiscardIntents discard -> {
                 draft.intents().discard(discard.txn());
                 yield done(draft);

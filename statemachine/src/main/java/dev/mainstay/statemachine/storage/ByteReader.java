@@ -65,6 +65,12 @@ public interface ByteReader {
         return scan(family, from, to, false);
     }
 
+    /// Scans [ColumnFamily#CURRENT] upwards from `from`. The scan may end early, where it would
+    /// have to pass many deleted rows.
+    default ByteCursor scanNearby(byte[] from) {
+        return scan(ColumnFamily.CURRENT, from, null, false);
+    }
+
     /// The entries with `from <= key < to` (`to` null: to the end), ascending or descending. The
     /// caller closes the cursor, on the thread that opened it.
     ByteCursor scan(ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending);

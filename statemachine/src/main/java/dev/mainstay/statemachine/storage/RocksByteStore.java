@@ -137,6 +137,16 @@ public final class RocksByteStore implements ByteStore {
     }
 
     @Override
+    public ByteCursor scanOnce(ColumnFamily family, byte[] from, byte[] to) {
+        return newest.scanOnce(family, from, to);
+    }
+
+    @Override
+    public ByteCursor scanNearby(byte[] from) {
+        return newest.scanNearby(from);
+    }
+
+    @Override
     public ByteCursor scan(
             ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
         return newest.scan(family, from, to, descending);

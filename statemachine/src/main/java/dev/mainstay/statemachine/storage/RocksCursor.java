@@ -12,10 +12,13 @@ import org.rocksdb.Status;
 /// closed.
 final class RocksCursor implements ByteCursor {
 
+    private static final int NEARBY_SKIPS_MAX = 32;
+
     private final RocksReader reader;
     private final ColumnFamily family;
     private final Range range;
     private final boolean descending;
+    private final boolean mayGiveUp;
 
     /// The iterator's bound, which keeps RocksDB from scanning tombstones beyond the range. Null if
     /// the range is open at that end.
@@ -61,6 +64,17 @@ final class RocksCursor implements ByteCursor {
         return cursor;
     }
 
+    /// Opens the cursor of [ByteReader#scanNearby]. The caller has entered the reader's lifetime.
+    static RocksCursor nearby(RocksReader reader, byte[] from) {
+        return new RocksCursor(
+                reader,
+                ColumnFamily.CURRENT,
+                new Range(from, null),
+                false,
+                false,
+                NEARBY_SKIPS_MAX);
+    }
+
     private RocksCursor(
             RocksReader reader,
             ColumnFamily family,
@@ -72,9 +86,11 @@ final class RocksCursor implements ByteCursor {
         this.family = family;
         this.range = range;
         this.descending = descending;
+        mayGiveUp = skipsMax > 0;
         var end = descending ? range.from : range.to;
         bound = end == null || end.length == 0 ? null : new Slice(end);
-        ownOptions = bound == null && !bypassesCache ? null : ownOptions(bypassesCache);
+        ownOptions =
+                bound == null && !bypassesCache && skipsMax == 0 ? null : ownOptions(bypassesCache);
         if (ownOptions != null && skipsMax > 0) {
             ownOptions.setMaxSkippableInternalKeys(skipsMax);
         }
@@ -104,7 +120,7 @@ final class RocksCursor implements ByteCursor {
             iterator.status();
         } catch (RocksDBException e) {
             hasGivenUp =
-                    !isUser
+                    mayGiveUp
                             && e.getStatus() != null
                             && e.getStatus().getCode() == Status.Code.Incomplete;
             if (!hasGivenUp) {

@@ -133,6 +133,12 @@ record RocksReader(
         return new RocksCursor(this, family, from, to, false, true);
     }
 
+    @Override
+    public ByteCursor scanNearby(byte[] from) {
+        lifetime.enter();
+        return RocksCursor.nearby(this, from);
+    }
+
     /// Opens a cursor that bypasses the cache if the span is large.
     private RocksCursor openOnce(ColumnFamily family, Span span) {
         var to = span.to();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.SplittableRandom;
@@ -87,6 +88,22 @@ final class EmptyRangesTest {
             assertThat(tombstonesOf(() -> assertThat(scan(descending)).hasSize(11)))
                     .isLessThan(1_000);
         }
+    }
+
+    @Test
+    void aNearbyScan_endsAtALongRunOfTombstones() {
+        write(0, 1_000, true);
+        write(1, 3, false);
+        write(4, 999, false);
+
+        var found = new ArrayList<byte[]>();
+        try (var nearby = store.scanNearby(bytes(key(0)))) {
+            while (nearby.next()) {
+                found.add(nearby.key());
+            }
+        }
+
+        assertThat(found).containsExactly(bytes(key(0)), bytes(key(3)));
     }
 
     @Test
