@@ -33,7 +33,8 @@ public final class CompareSql {
     private static final String QUEUE =
             """
             INSERT INTO job (task) VALUES ('send');
-            DELETE FROM job WHERE id = (SELECT id FROM job ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED);
+            DELETE FROM job WHERE id = (SELECT id FROM job ORDER BY id
+                            LIMIT 1 FOR UPDATE SKIP LOCKED);
             """;
 
     private static final int WARMUP_CLIENTS = 16;

@@ -98,6 +98,16 @@ final class AscendingReads implements ByteReader {
     }
 
     @Override
+    public @Nullable Peeked peek(ColumnFamily family, byte[] key) {
+        return stored.peek(family, key);
+    }
+
+    @Override
+    public long count(ColumnFamily family, byte[] from, byte @Nullable [] to) {
+        return stored.count(family, from, to);
+    }
+
+    @Override
     public boolean isWaitingForDisk() {
         return stored.isWaitingForDisk();
     }
