@@ -5,6 +5,7 @@ import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.plan.PlanContext;
 import dev.mainstay.sql.plan.RowRuleReader;
@@ -23,9 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class DescriptorAnalyzer implements TableRules, DomainConstraints {
 
     private final Env env;
+    private final TableAccess tables;
 
-    DescriptorAnalyzer(Env env) {
+    DescriptorAnalyzer(Env env, TableAccess tables) {
         this.env = env;
+        this.tables = tables;
     }
 
     /// See [PlanContext#read].
@@ -36,20 +39,11 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
 
     @Override
     public Plan.RowRules of(Relation table) {
-        var catalog = env.catalog();
-        return RowRuleReader.read(
-                table,
-                new PlanContext() {
-                    @Override
-                    public CatalogView catalog() {
-                        return catalog;
-                    }
+        return RowRuleReader.read(table, new SessionPlanContext(env, tables));
+    }
 
-                    @Override
-                    public Expr read(Relation relation, String sql, int type, int typmod) {
-                        return DescriptorAnalyzer.read(catalog, relation, sql, type, typmod);
-                    }
-                });
+    private Expr simplified(Expr expression) {
+        return RowRuleReader.simplified(expression, new SessionPlanContext(env, tables));
     }
 
     @Override
@@ -63,7 +57,7 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
         var condition =
                 new Analyzer(new AnalyzerContext(env.catalog(), Formats.DEFAULT))
                         .readTriggerCondition(sql, table);
-        return slots(condition, table.columns().size());
+        return slots(simplified(condition), table.columns().size());
     }
 
     private static Expr slots(Expr expression, int whole) {
@@ -90,7 +84,7 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
                 var condition =
                         analyzer.readDomainCheck(
                                 check.expression(), type.base(), type.baseTypmod());
-                checks.add(new Check(check.name(), condition));
+                checks.add(new Check(check.name(), simplified(condition)));
             }
         }
         return checks;

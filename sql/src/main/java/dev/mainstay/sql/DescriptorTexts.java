@@ -17,6 +17,7 @@ import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.routine.RoutineExecutor;
 import dev.mainstay.sql.service.ObjectDescriber;
 import dev.mainstay.sql.service.StoredSqlDisplay;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -56,7 +57,8 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
     }
 
     private Deparser deparser(boolean isPretty) {
-        return Deparser.forUsers(env.catalog(), isPretty);
+        return Deparser.forUsers(
+                env.catalog(), env.formats(), isPretty ? DeparseStyle.PRETTY : DeparseStyle.PLAIN);
     }
 
     @Override
@@ -72,6 +74,18 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
         if (sql.isEmpty() || QUERY.matcher(sql).lookingAt()) {
             throw notShown("input is a query, not an expression");
         }
+        var column = relation == null ? null : onlyColumnWithDefault(sql, relation);
+        if (column != null) {
+            var value =
+                    analyzer()
+                            .readForDeparse(
+                                    sql,
+                                    relation,
+                                    DdlExpressionKind.CHECK,
+                                    column.type(),
+                                    column.typmod());
+            return deparser(isPretty).expression(value, relation);
+        }
         try {
             // Defaults of parameters and expressions of an index are lists.
             var list = (Expr.Row) read("ROW(" + sql + ")", relation);
@@ -86,6 +100,16 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
                 default -> throw e;
             };
         }
+    }
+
+    /// Returns the column that has this default or generation expression, or null if there is none
+    /// or there are several. The column's type decides which casts the expression has.
+    private static Relation.@Nullable Column onlyColumnWithDefault(String sql, Relation relation) {
+        var found =
+                relation.columns().stream()
+                        .filter(column -> !column.isDropped() && sql.equals(column.defaultText()))
+                        .toList();
+        return found.size() == 1 ? found.getFirst() : null;
     }
 
     /// Formats the check of a domain, the only expression that can name something (VALUE) other
@@ -142,7 +166,12 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
     private List<Query> analyze(String source, Routine routine) {
         var queries = new ArrayList<Query>();
         for (var statement : Parser.parse(source)) {
-            var context = new AnalyzerContext(env.catalog(), env.formats(), routine.inputTypes());
+            var context =
+                    new AnalyzerContext(
+                            env.catalog(),
+                            env.formats(),
+                            routine.inputTypes(),
+                            RoutineExecutor.parameters(routine, env.catalog()));
             queries.add(
                     Analyzer.forDefinitions(context).analyze((PreparableStmt) statement.stmt()));
         }
@@ -152,9 +181,7 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
     @Override
     public String triggerCondition(String sql, Relation table, boolean isPretty) {
         var condition = analyzer().readTriggerCondition(sql, table);
-        var style = isPretty ? DeparseStyle.PRETTY : DeparseStyle.PLAIN;
-        return Deparser.forUsers(env.catalog(), env.formats(), style)
-                .triggerCondition(condition, table);
+        return deparser(isPretty).triggerCondition(condition, table);
     }
 
     @Override

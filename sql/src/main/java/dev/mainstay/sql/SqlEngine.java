@@ -114,7 +114,7 @@ public final class SqlEngine implements Engine {
 
     @Override
     public EngineServices services(Env env) {
-        var analyzer = new DescriptorAnalyzer(env);
+        var analyzer = new DescriptorAnalyzer(env, tables);
         var display = new DescriptorTexts(env);
         return new EngineServices(
                 cluster,

@@ -16,12 +16,13 @@ import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Catalogs as concurrent DDL could leave them in an earlier build.
+/// Catalogs as an earlier build could leave them.
 class CatalogRepairTest {
     private final Database database = MemoryReplica.database();
     private final CatalogStore store = new CatalogStore();
@@ -42,12 +43,15 @@ class CatalogRepairTest {
 
     /// Drops one object and nothing that depends on it.
     private void dropAlone(Function<CatalogSnapshot, @Nullable CatalogObject> finder) {
+        edit(editor -> editor.drop(Objects.requireNonNull(finder.apply(editor.original()))));
+    }
+
+    private void edit(Consumer<CatalogEditor> change) {
         var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
         transaction.beginStatement(true);
         var catalog = new SessionCatalog(store);
         var before = catalog.snapshot(transaction);
-        new CatalogEditor(database, transaction, catalog, before)
-                .drop(Objects.requireNonNull(finder.apply(before)));
+        change.accept(new CatalogEditor(database, transaction, catalog, before));
         database.commit(transaction);
     }
 
@@ -112,5 +116,38 @@ alter role all set work_mem = '8MB'
                 .startsWith("relation \"t\" refers to");
         assertThat(ask("drop table t")).isEqualTo("DROP TABLE\n");
         assertThat(SqlEngine.repair(database, store)).isEmpty();
+    }
+
+    @Test
+    void aDefaultThatLostItsOuterCast_isUsedWithIt() {
+        ask("create domain price as numeric(4,1) default '1.25'::text::numeric");
+        edit(editor ->
+                editor.original().objects().stream()
+                        .filter(UserType.class::isInstance)
+                        .map(UserType.class::cast)
+                        .forEach(type -> editor.put(withDefault(type, "'1.25'::text"))));
+
+        ask("create table t (p price)");
+
+        assertThat(ask("insert into t default values returning p")).startsWith("1.3\n");
+    }
+
+    private static UserType withDefault(UserType type, String sql) {
+        return new UserType(
+                type.oid(),
+                type.namespace(),
+                type.name(),
+                type.kind(),
+                type.owner(),
+                type.array(),
+                type.labels(),
+                type.base(),
+                type.baseTypmod(),
+                type.dimensions(),
+                type.collation(),
+                type.isNotNull(),
+                sql,
+                type.checks(),
+                type.references());
     }
 }

@@ -37,11 +37,22 @@ final class AnalysisState {
     /// The views whose definitions enclose the analyzed text, from the outside in.
     final List<Integer> enclosingViews;
 
+    /// Whether a call uses the function to which stored SQL has bound it.
+    final boolean keepsBindings;
+
     AnalysisState(AnalyzerContext context, boolean expandsViews) {
         this(
                 context,
-                context.catalog().searchPath(),
+                context.variables() != null && context.variables().isStoredSql(),
+                expandsViews);
+    }
+
+    private AnalysisState(AnalyzerContext context, boolean isStored, boolean expandsViews) {
+        this(
+                isStored ? context.withSchemas(_ -> {}) : context,
+                isStored ? STORED_PATH : context.catalog().searchPath(),
                 ParameterTypes.of(context),
+                isStored,
                 expandsViews,
                 List.of());
     }
@@ -50,8 +61,10 @@ final class AnalysisState {
             AnalyzerContext context,
             List<Integer> searchPath,
             ParameterTypes parameters,
+            boolean keepsBindings,
             boolean expandsViews,
             List<Integer> enclosingViews) {
+        this.keepsBindings = keepsBindings;
         this.expandsViews = expandsViews;
         this.enclosingViews = enclosingViews;
         this.context = context;
@@ -69,19 +82,26 @@ final class AnalysisState {
     /// Returns a state for analyzing stored SQL, such as a default. Its search path is only
     /// `pg_catalog`, because stored SQL qualifies all other names.
     AnalysisState ofStoredText() {
-        return ofStoredText(enclosingViews);
+        return ofStoredText(enclosingViews, true);
+    }
+
+    /// Returns a state for stored SQL whose calls are resolved anew, because a column has another
+    /// type.
+    AnalysisState ofRetypedText() {
+        return ofStoredText(enclosingViews, false);
     }
 
     /// Returns a state for analyzing the definition of the view with this oid.
     AnalysisState ofView(int view) {
         var views = new ArrayList<>(enclosingViews);
         views.add(view);
-        return ofStoredText(views);
+        return ofStoredText(views, true);
     }
 
-    private AnalysisState ofStoredText(List<Integer> views) {
+    private AnalysisState ofStoredText(List<Integer> views, boolean keeps) {
         var plain = new AnalyzerContext(catalog, context.formats());
-        return new AnalysisState(plain, STORED_PATH, ParameterTypes.none(), expandsViews, views);
+        return new AnalysisState(
+                plain, STORED_PATH, ParameterTypes.none(), keeps, expandsViews, views);
     }
 
     private static final List<Integer> STORED_PATH = List.of(11);

@@ -163,18 +163,31 @@ public final class Analyzer {
             int type,
             int typmod) {
         return guarded(() ->
-                StoredExpressionAnalyzer.expression(
-                        analysis.ofStoredText(),
-                        relation,
-                        Parser.parseExpression(sql),
-                        place.kind(),
-                        type,
-                        typmod));
+                StoredExpressionAnalyzer.asWritten(
+                        analysis.ofStoredText(), relation, sql, place.kind(), type, typmod));
+    }
+
+    /// Analyzes a stored expression after a column of `relation` has changed its type. Overloads
+    /// are chosen anew.
+    public Expr readRetyped(String sql, Relation relation, DdlExpressionKind place) {
+        return guarded(() ->
+                StoredExpressionAnalyzer.asWritten(
+                        analysis.ofRetypedText(), relation, sql, place.kind(), 0, -1));
     }
 
     /// Does the same as [#readDomainCheck], but keeps how casts were written, for deparsing.
     public Expr readDomainCheckForDeparse(String sql, int type, int typmod) {
         return guarded(() -> StoredExpressionAnalyzer.domainCheck(analysis, sql, type, typmod));
+    }
+
+    /// Coerces the value of a stored expression to another type, in place of the implicit casts
+    /// that it had. Returns null if an assignment cannot convert the value.
+    public @Nullable Expr reassigned(Expr value, int type, int typmod) {
+        return analysis.coercions.toTarget(
+                ExpressionEquality.withoutImplicitCasts(value),
+                type,
+                typmod,
+                CoercionMode.assignment(0));
     }
 
     /// Coerces a value to a column's type, as an assignment does.

@@ -4,6 +4,7 @@ import dev.mainstay.sql.analyze.CoercionPath.Context;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Expr.Form;
 import dev.mainstay.sql.type.Oids;
@@ -61,7 +62,22 @@ final class Coercions {
             return null;
         }
         var result = toType(expression, target, typmod, mode);
-        return toTypmod(result, target, typmod, mode);
+        boolean hasTwoSteps = result.type() != source && result.typmod() != typmod;
+        return toTypmod(hasTwoSteps ? hidden(result) : result, target, typmod, mode);
+    }
+
+    /// Marks the first step of a cast as implicit, so that the whole cast is deparsed once, and a
+    /// cast that was written below it is told from that step. PostgreSQL: `hide_coercion_node`.
+    private static Expr hidden(Expr step) {
+        return step instanceof Expr.FunctionCall e
+                ? new Expr.FunctionCall(
+                        e.function(),
+                        e.type(),
+                        e.typmod(),
+                        Form.IMPLICIT_CAST,
+                        e.arguments(),
+                        e.location())
+                : CanonicalExpressions.at(step.location(), step);
     }
 
     /// Applies a coercion that [#canCoerce] has allowed. [#toTypmod] must still apply the length.
@@ -132,7 +148,9 @@ final class Coercions {
             int base = types.base(target);
             int baseTypmod = types.baseTypmod(target, typmod);
             var result = apply(path, expression, base, baseTypmod, mode);
-            return base == target ? result : toDomain(result, base, baseTypmod, target, mode);
+            return base == target
+                    ? result
+                    : toDomain(hidden(result), base, baseTypmod, target, mode);
         }
         if (source == Oids.RECORD && types.isComposite(target)) {
             return RowCoercion.toComposite(analysis, expression, target, mode);
@@ -205,7 +223,7 @@ final class Coercions {
         var converted = new Expr.CoerceViaText(plain, first, -1, mode.form(), mode.location());
         return first == target
                 ? converted
-                : new Expr.Relabel(converted, target, -1, mode.form(), mode.location());
+                : new Expr.Relabel(hidden(converted), target, -1, mode.form(), mode.location());
     }
 
     /// Builds the call of a cast function. Its optional second and third arguments are the typmod

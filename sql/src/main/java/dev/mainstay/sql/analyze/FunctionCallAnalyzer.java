@@ -12,6 +12,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Expr.Form;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ final class FunctionCallAnalyzer {
             Procedure procedure,
             int type,
             List<Expr> arguments,
+            Expr.@Nullable Notation notation,
             boolean isVariadic) {
 
         String name() {
@@ -46,9 +48,7 @@ final class FunctionCallAnalyzer {
         var names = new ArrayList<String>();
         var arguments = arguments(scope, call, names);
         int location = call.location() + 1;
-        var found =
-                scope.analysis.functions.find(
-                        call.funcname(), arguments, names, !call.funcVariadic(), location);
+        var found = scope.analysis.functions.find(call, arguments, names);
         return switch (found) {
             case Found.Function(var procedure, var candidate) ->
                     call(
@@ -153,9 +153,7 @@ final class FunctionCallAnalyzer {
         }
         var call = new FuncCall(List.of(name), List.of(), location - 1);
         var arguments = List.of(row);
-        var found =
-                scope.analysis.functions.find(
-                        call.funcname(), arguments, List.of(), true, location);
+        var found = scope.analysis.functions.find(call, arguments, List.of());
         return switch (found) {
             case Found.Function(var procedure, var candidate)
                     when procedure.kind() == RoutineKind.FUNCTION ->
@@ -209,7 +207,31 @@ final class FunctionCallAnalyzer {
         } else if (isVariadic && procedure.variadic() == Oids.ANY) {
             checkArray(scope, ordered.getLast());
         }
-        return new Resolved(call, procedure, type, ordered, isVariadic);
+        return new Resolved(
+                call,
+                procedure,
+                type,
+                ordered,
+                notation(call, candidate, written.size()),
+                isVariadic);
+    }
+
+    private static Expr.@Nullable Notation notation(
+            FuncCall call, OverloadCandidate candidate, int written) {
+        int[] order = candidate.order();
+        if (order == null) {
+            return written == candidate.types().length
+                    ? null
+                    : new Expr.Notation(written, List.of());
+        }
+        int positional =
+                written
+                        - (int)
+                                call.args().stream()
+                                        .filter(Expression.NamedArgExpr.class::isInstance)
+                                        .count();
+        return new Expr.Notation(
+                positional, Arrays.stream(order, positional, written).boxed().toList());
     }
 
     private static List<Expr> inOrder(List<Expr> arguments, int[] order) {
@@ -280,6 +302,7 @@ final class FunctionCallAnalyzer {
                 procedure.volatility() == Volatility.VOLATILE,
                 written.isSqlSyntax() ? Form.SQL_SYNTAX : Form.CALL,
                 call.arguments(),
+                call.notation(),
                 call.location());
     }
 }

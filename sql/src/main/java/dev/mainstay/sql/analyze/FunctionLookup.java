@@ -2,6 +2,7 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.analyze.CoercionPath.Context;
 import dev.mainstay.sql.analyze.CoercionPath.Method;
+import dev.mainstay.sql.ast.Expression.FuncCall;
 import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
@@ -40,23 +41,19 @@ final class FunctionLookup {
     }
 
     /// @param names the names of the trailing named arguments
-    /// @param isSpread whether several arguments may match a VARIADIC parameter
-    Found find(
-            List<String> name,
-            List<Expr> arguments,
-            List<String> names,
-            boolean isSpread,
-            int location) {
+    Found find(FuncCall call, List<Expr> arguments, List<String> names) {
+        boolean isSpread = !call.funcVariadic();
         int count = arguments.size();
         int[] actual = new int[count];
         for (int i = 0; i < count; i++) {
             actual[i] = arguments.get(i).type();
         }
-        var candidates = candidates(name, count, names, isSpread, location);
+        var candidates = candidates(call, count, names, isSpread);
         var best = exact(candidates, actual);
         if (best == null) {
-            if (count == 1 && names.isEmpty()) {
-                var conversion = conversion(name, arguments.getFirst(), location);
+            if (count == 1 && names.isEmpty() && bound(call) == null) {
+                var conversion =
+                        conversion(call.funcname(), arguments.getFirst(), call.location() + 1);
                 if (conversion != null) {
                     return conversion;
                 }
@@ -116,9 +113,26 @@ final class FunctionLookup {
         return isConversion ? new Found.Conversion(type.oid()) : null;
     }
 
+    /// Returns the function to which stored SQL has bound the call, or null. Overloads that were
+    /// created later must not take the call over, or make it ambiguous.
+    private @Nullable Procedure bound(FuncCall call) {
+        return analysis.keepsBindings
+                        && call.boundOid() != 0
+                        && analysis.catalog.routine(call.boundOid()) != null
+                ? ProcedureCatalog.get(analysis.catalog, call.boundOid())
+                : null;
+    }
+
+    /// @param isSpread whether several arguments may match a VARIADIC parameter
     private List<OverloadCandidate> candidates(
-            List<String> name, int count, List<String> names, boolean isSpread, int location) {
-        var qualified = QualifiedName.of(name);
+            FuncCall call, int count, List<String> names, boolean isSpread) {
+        var bound = bound(call);
+        if (bound != null) {
+            var only = candidate(bound, count, names, isSpread, 0);
+            return only == null ? List.of() : List.of(only);
+        }
+        int location = call.location() + 1;
+        var qualified = QualifiedName.of(call.funcname());
         var schema = qualified.schema();
         int namespace =
                 schema == null ? 0 : QualifiedName.namespace(schema, analysis.catalog, location);
@@ -175,7 +189,7 @@ final class FunctionLookup {
     /// Returns the parameter index for each argument, or null if the names do not match.
     private static int @Nullable [] order(Procedure procedure, int count, List<String> names) {
         int declared = procedure.argumentTypes().size();
-        var inputs = inputNames(procedure);
+        var inputs = procedure.inputNames();
         if (inputs.size() != declared) {
             return null;
         }
@@ -201,20 +215,6 @@ final class FunctionLookup {
             }
         }
         return order;
-    }
-
-    private static List<String> inputNames(Procedure procedure) {
-        var modes = procedure.modes();
-        if (modes.isEmpty() || procedure.names().isEmpty()) {
-            return procedure.names();
-        }
-        var inputs = new ArrayList<String>();
-        for (int i = 0; i < modes.size(); i++) {
-            if (modes.get(i).isInput()) {
-                inputs.add(procedure.names().get(i));
-            }
-        }
-        return inputs;
     }
 
     /// Adds a candidate. Of two with the same argument types, the one earlier in the search path

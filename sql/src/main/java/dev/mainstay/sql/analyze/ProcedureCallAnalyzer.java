@@ -131,6 +131,7 @@ final class ProcedureCallAnalyzer {
                 call.aggDistinct(),
                 call.funcVariadic(),
                 call.isSqlSyntax(),
+                call.boundOid(),
                 call.location());
     }
 }

@@ -42,7 +42,11 @@ final class StoredExpressionAnalyzer {
         var fitted =
                 isOwn || value.type() == type || value.type() == Oids.UNKNOWN
                         ? null
-                        : analysis.coercions.toTarget(value, type, -1, CoercionMode.assignment(0));
+                        : analysis.coercions.toTarget(
+                                withLostCast(analysis, value, type),
+                                type,
+                                -1,
+                                CoercionMode.assignment(0));
         return CanonicalExpressions.strip(fitted == null ? value : fitted);
     }
 
@@ -57,9 +61,34 @@ final class StoredExpressionAnalyzer {
             ExpressionKind kind,
             int type,
             int typmod) {
-        var parsed = Parser.parseExpression(text);
         return CanonicalExpressions.strip(
-                expression(analysis.ofStoredText(), relation, parsed, kind, type, typmod));
+                asWritten(analysis.ofStoredText(), relation, text, kind, type, typmod));
+    }
+
+    /// Analyzes stored SQL, and keeps how its casts and calls were written.
+    static Expr asWritten(
+            AnalysisState stored,
+            @Nullable Relation relation,
+            String text,
+            ExpressionKind kind,
+            int type,
+            int typmod) {
+        var value = expression(stored, relation, Parser.parseExpression(text), kind, 0, -1);
+        return assigned(stored, withLostCast(stored, value, type), type, typmod);
+    }
+
+    /// Restores the cast that released builds left out of stored SQL if it went to the column's own
+    /// type without its length, as in `price numeric(9,3) DEFAULT x::text::numeric`.
+    private static Expr withLostCast(AnalysisState analysis, Expr value, int type) {
+        if (type == 0
+                || analysis.coercions.canCoerce(
+                        value.type(), type, CoercionPath.Context.ASSIGNMENT)) {
+            return value;
+        }
+        var cast =
+                analysis.coercions.toTarget(
+                        value, analysis.types.base(type), -1, CoercionMode.explicit(0));
+        return cast == null ? value : cast;
     }
 
     static Expr domainCheck(AnalysisState analysis, String text, int type, int typmod) {
@@ -92,7 +121,10 @@ final class StoredExpressionAnalyzer {
         if (relation != null) {
             scope.namespace.add(RangeTable.table(scope, relation, false, null, true));
         }
-        var expression = ExpressionAnalyzer.analyze(scope, written, kind);
+        return assigned(analysis, ExpressionAnalyzer.analyze(scope, written, kind), type, typmod);
+    }
+
+    private static Expr assigned(AnalysisState analysis, Expr expression, int type, int typmod) {
         if (type == 0) {
             return expression;
         }

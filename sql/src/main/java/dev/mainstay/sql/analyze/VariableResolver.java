@@ -24,4 +24,8 @@ public interface VariableResolver {
 
     /// Returns how to resolve a name that is both a variable and a column.
     VariableConflict conflict();
+
+    /// Returns whether the statement is part of a SQL-standard body. Its names were resolved, and
+    /// their schemas checked, when the routine was created.
+    boolean isStoredSql();
 }

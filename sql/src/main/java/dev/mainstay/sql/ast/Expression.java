@@ -77,6 +77,8 @@ public sealed interface Expression {
     /// @param aggStar `f(*)`
     /// @param funcVariadic the last argument is marked VARIADIC
     /// @param isSqlSyntax the call was written in special syntax, such as `EXTRACT(… FROM …)`
+    /// @param boundOid the function that a comment in stored SQL names, as in `f/*oid 16400*/(1)`;
+    ///   else 0
     record FuncCall(
             List<String> funcname,
             List<Expression> args,
@@ -88,13 +90,14 @@ public sealed interface Expression {
             boolean aggDistinct,
             boolean funcVariadic,
             boolean isSqlSyntax,
+            int boundOid,
             int location)
             implements Expression {
 
         /// Creates a call that has only arguments.
         public FuncCall(List<String> funcname, List<Expression> args, int location) {
             this(
-                    funcname, args, List.of(), null, null, false, false, false, false, false,
+                    funcname, args, List.of(), null, null, false, false, false, false, false, 0,
                     location);
         }
     }

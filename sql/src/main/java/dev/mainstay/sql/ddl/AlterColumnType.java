@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.deparse.ObjectDescriptions;
 import dev.mainstay.sql.deparse.SqlQuoting;
@@ -84,10 +85,17 @@ final class AlterColumnType {
                 continue;
             }
             var dependent = edge.dependent();
-            if (dependent.catalog() == ObjectDependencies.CLASS_RULE) {
+            var user =
+                    switch (dependent.catalog()) {
+                        case ObjectDependencies.CLASS_RULE -> "by a view or rule";
+                        case BuiltInObjects.CLASS_PROCEDURE -> "by a function or procedure";
+                        case BuiltInObjects.CLASS_TRIGGER -> "in a trigger definition";
+                        default -> null;
+                    };
+            if (user != null) {
                 throw new SqlException(
                                 SqlState.FEATURE_NOT_SUPPORTED,
-                                "cannot alter type of a column used by a view or rule")
+                                "cannot alter type of a column used " + user)
                         .withDetail(
                                 "%s depends on column \"%s\""
                                         .formatted(
@@ -157,25 +165,24 @@ final class AlterColumnType {
 
     private void changeDefault(Column column, ColumnDraft changed) {
         var text = column.defaultText();
-        if (text == null || column.isGenerated()) {
+        if (text == null) {
             return;
         }
-        try {
-            var value =
-                    new Analyzer(ddl.analyzer())
-                            .readForDeparse(
-                                    text,
-                                    null,
-                                    DdlExpressionKind.DEFAULT,
-                                    changed.type,
-                                    changed.typmod);
-            changed.defaultText = Deparser.forStorage(ddl.view()).expression(value, null);
-        } catch (SqlException e) {
+        var relation = column.isGenerated() ? table.before : null;
+        var kind = column.isGenerated() ? DdlExpressionKind.GENERATED : DdlExpressionKind.DEFAULT;
+        var analyzer = new Analyzer(ddl.analyzer());
+        var old = analyzer.readForDeparse(text, relation, kind, column.type(), column.typmod());
+        var value = analyzer.reassigned(old, changed.type, changed.typmod);
+        if (value == null) {
             throw new SqlException(
                     SqlState.DATATYPE_MISMATCH,
-                    "default for column \"%s\" cannot be cast automatically to type %s"
-                            .formatted(column.name(), typeName(changed.type)));
+                    "%s for column \"%s\" cannot be cast automatically to type %s"
+                            .formatted(
+                                    column.isGenerated() ? "generation expression" : "default",
+                                    column.name(),
+                                    typeName(changed.type)));
         }
+        changed.defaultText = Deparser.forStorage(ddl.view()).expression(value, relation);
     }
 
     /// Returns whether a timestamp column can gain or lose its time zone without a rewrite. The
@@ -193,22 +200,27 @@ final class AlterColumnType {
     /// Analyzes the indexes and checks over the column again, for its new type.
     private void rebuildTexts(int column) {
         var relation = table.draft.build();
-        var texts = new StoredSqlWriter(ddl);
+
         table.draft.constraints.replaceAll(constraint -> {
             var check = constraint.expression();
             if (check == null || !constraint.columns().contains(column)) {
                 return constraint;
             }
-            var again = texts.reanalyze(check, relation, DdlExpressionKind.CHECK);
-            var worded = ConstraintDraft.withExpression(constraint, deparse(again, relation));
+            var again = new StoredSqlWriter(ddl).retyped(check, relation, DdlExpressionKind.CHECK);
+            table.draft.refer(constraint.oid(), again.references(constraint.oid(), relation.oid()));
+            var worded = ConstraintDraft.withExpression(constraint, again.text());
             table.check(worded);
             return worded;
         });
-        table.draft.indexes.replaceAll(index -> withNewType(index, column, relation));
+        table.draft.indexes.replaceAll(
+                index -> isOver(index, column) ? withNewType(index, column, relation) : index);
     }
 
-    private String deparse(StoredSqlWriter.Stored text, Relation relation) {
-        return Deparser.forStorage(ddl.view()).expression(text.expression(), relation);
+    private boolean isOver(Index index, int column) {
+        var use =
+                new Reference(index.oid(), BuiltInObjects.CLASS_RELATION, table.draft.oid, column);
+        return table.draft.references.contains(use)
+                || index.parts().stream().anyMatch(part -> part.column() == column);
     }
 
     /// Returns a key's operator class for the new type. An explicit class, such as
@@ -224,6 +236,7 @@ final class AlterColumnType {
 
     private Index withNewType(Index index, int column, Relation relation) {
         var parts = new ArrayList<Part>();
+        var references = new ArrayList<Reference>();
         for (var part : index.parts()) {
             var expression = part.expression();
             if (part.column() == column) {
@@ -241,13 +254,14 @@ final class AlterColumnType {
             } else if (expression != null) {
                 var key =
                         new StoredSqlWriter(ddl)
-                                .reanalyze(expression, relation, DdlExpressionKind.INDEX);
+                                .retyped(expression, relation, DdlExpressionKind.INDEX);
                 CreateIndex.requireImmutable(key, "index expression");
+                references.addAll(key.references(index.oid(), relation.oid()));
                 int type = key.expression().type();
                 parts.add(
                         new Part(
                                 0,
-                                deparse(key, relation),
+                                key.text(),
                                 type,
                                 part.isDescending(),
                                 part.areNullsFirst(),
@@ -262,10 +276,18 @@ final class AlterColumnType {
         if (predicate != null) {
             var condition =
                     new StoredSqlWriter(ddl)
-                            .reanalyze(predicate, relation, DdlExpressionKind.INDEX_PREDICATE);
+                            .retyped(predicate, relation, DdlExpressionKind.INDEX_PREDICATE);
             CreateIndex.requireImmutable(condition, "index predicate");
-            predicate = deparse(condition, relation);
+            references.addAll(condition.references(index.oid(), relation.oid()));
+            predicate = condition.text();
         }
+        // Another overload may compute other keys from the same values.
+        table.needsRewrite |=
+                references.stream()
+                        .anyMatch(used ->
+                                used.catalog() == BuiltInObjects.CLASS_PROCEDURE
+                                        && !table.draft.references.contains(used));
+        table.draft.refer(index.oid(), references);
         var changed = new IndexDraft(index);
         changed.parts = parts;
         changed.predicate = predicate;

@@ -59,6 +59,10 @@ final class DomainDdl {
         for (var constraint : statement.constraints()) {
             readConstraint(declared, constraint, name, namespace, base);
         }
+        var parent = ddl.view().userType(base.type());
+        if (declared.defaultText == null && parent != null) {
+            declared.defaultText = parent.defaultText();
+        }
         int array = ddl.newOid();
         store(
                 new UserType(

@@ -81,10 +81,11 @@ final class StandardBody {
     private Query analyze(SelectStmt select) {
         var context =
                 new AnalyzerContext(
-                        ddl.view(),
-                        ddl.context.env().formats(),
-                        routine.inputTypes(),
-                        RoutineExecutor.parameters(routine, ddl.view()));
+                                ddl.view(),
+                                ddl.context.env().formats(),
+                                routine.inputTypes(),
+                                RoutineExecutor.parameters(routine, ddl.view()))
+                        .withSchemas(ddl.analyzer().schemas());
         var query = Analyzer.forDefinitions(context).analyze(select);
         references.addAll(QueryReferences.of(query, ddl.view()));
         return query;

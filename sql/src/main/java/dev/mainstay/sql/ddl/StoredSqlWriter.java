@@ -113,6 +113,15 @@ final class StoredSqlWriter {
         return new Stored(text, expression, ddl.view());
     }
 
+    /// Analyzes a stored expression again, after a column of `relation` has changed its type.
+    Stored retyped(String text, Relation relation, DdlExpressionKind kind) {
+        var expression = new Analyzer(ddl.analyzer()).readRetyped(text, relation, kind);
+        if (kind != DdlExpressionKind.INDEX && !isBoolean(expression.type())) {
+            throw notBoolean(expression, kind);
+        }
+        return stored(expression, relation);
+    }
+
     private Expr analyze(
             Expression written,
             @Nullable Relation relation,
@@ -153,13 +162,16 @@ final class StoredSqlWriter {
         if (expression.type() == Oids.UNKNOWN || isBoolean(expression.type())) {
             return stored(analyze(written, relation, kind, Oids.BOOL, -1), relation);
         }
-        throw new SqlException(
-                        SqlState.DATATYPE_MISMATCH,
-                        "argument of %s must be type boolean, not type %s"
-                                .formatted(
-                                        kind == DdlExpressionKind.CHECK ? "CHECK" : "WHERE",
-                                        typeName(expression.type())))
-                .at(ExpressionLocations.start(written) + 1);
+        throw notBoolean(expression, kind).at(ExpressionLocations.start(written) + 1);
+    }
+
+    private SqlException notBoolean(Expr expression, DdlExpressionKind kind) {
+        return new SqlException(
+                SqlState.DATATYPE_MISMATCH,
+                "argument of %s must be type boolean, not type %s"
+                        .formatted(
+                                kind == DdlExpressionKind.CHECK ? "CHECK" : "WHERE",
+                                typeName(expression.type())));
     }
 
     private boolean isBoolean(int oid) {

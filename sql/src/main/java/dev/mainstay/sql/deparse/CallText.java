@@ -1,6 +1,5 @@
 package dev.mainstay.sql.deparse;
 
-import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
@@ -19,11 +18,17 @@ final class CallText {
                 && SpecialFormText.write(out, call, procedure, arguments)) {
             return;
         }
-        out.add(out.names.objects().procedure(procedure)).add("(");
-        if (procedure.defaults().isEmpty() || call.isVariadic()) {
+        out.add(out.names.objects().procedure(procedure));
+        if (out.style.isExact() && out.catalog().routine(call.function()) != null) {
+            // The comment binds the call to this overload. Older builds skip it.
+            out.add("/*oid " + Integer.toUnsignedString(call.function()) + "*/");
+        }
+        out.add("(");
+        var notation = call.notation();
+        if (notation == null) {
             arguments(out, arguments, call.isVariadic());
         } else {
-            givenArguments(out, procedure, arguments);
+            writtenArguments(out, call, notation, procedure.inputNames());
         }
         out.add(")");
     }
@@ -36,31 +41,18 @@ final class CallText {
         }
     }
 
-    /// Writes the arguments that differ from their defaults. After an omitted argument, the rest
-    /// are named.
-    private static void givenArguments(SqlWriter out, Procedure procedure, List<Expr> arguments) {
-        var separator = "";
-        boolean isNamed = false;
-        for (int i = 0; i < arguments.size(); i++) {
-            if (isDefault(out, procedure, i, arguments.get(i))) {
-                isNamed = true;
-                continue;
-            }
+    /// Writes the arguments as the call had them. The others follow the function's defaults.
+    private static void writtenArguments(
+            SqlWriter out, Expr.FunctionCall call, Expr.Notation notation, List<String> names) {
+        arguments(out, call.arguments().subList(0, notation.positional()), false);
+        var separator = notation.positional() == 0 ? "" : ", ";
+        for (int index : notation.named()) {
             out.add(separator);
-            if (isNamed && i < procedure.names().size()) {
-                out.name(procedure.names().get(i)).add(" => ");
-            }
-            ExpressionText.write(out, arguments.get(i), true);
+            out.add(call.isVariadic() && index == notation.named().getLast() ? "VARIADIC " : "");
+            out.name(names.get(index)).add(" => ");
+            ExpressionText.write(out, call.arguments().get(index), true);
             separator = ", ";
         }
-    }
-
-    private static boolean isDefault(
-            SqlWriter out, Procedure procedure, int parameter, Expr argument) {
-        int first = procedure.argumentTypes().size() - procedure.defaults().size();
-        return parameter >= first
-                && CastNode.withoutImplicit(argument) instanceof Expr.Const constant
-                && text(out, constant).equals(procedure.defaults().get(parameter - first));
     }
 
     private static String text(SqlWriter out, Expr expression) {

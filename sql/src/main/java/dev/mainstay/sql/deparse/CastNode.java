@@ -34,4 +34,33 @@ record CastNode(Expr argument, int type, int typmod, boolean isImplicit) {
         }
         return at;
     }
+
+    /// Returns whether the implicit casts at the top of an expression, or of its fields, may fail
+    /// with "value too long".
+    static boolean mayRejectLength(Expr expression) {
+        if (expression instanceof Expr.Row row) {
+            return row.fields().stream().anyMatch(CastNode::mayRejectLength);
+        }
+        var cast = of(expression);
+        if (cast == null || !cast.isImplicit) {
+            return false;
+        }
+        return (expression instanceof Expr.FunctionCall call && cast.checksLength(call))
+                || (expression instanceof Expr.CoerceArray array
+                        && mayRejectLength(array.element()))
+                || mayRejectLength(cast.argument);
+    }
+
+    private boolean checksLength(Expr.FunctionCall call) {
+        // The third argument of a length cast says whether the cast is explicit.
+        if (call.arguments().size() < 3
+                || !(call.arguments().getLast() instanceof Expr.Const isExplicit)
+                || Boolean.TRUE.equals(isExplicit.value())) {
+            return false;
+        }
+        return !(argument instanceof Expr.Const known
+                && (known.value() == null
+                        || (known.value() instanceof String text
+                                && text.length() <= typmod - Integer.BYTES)));
+    }
 }

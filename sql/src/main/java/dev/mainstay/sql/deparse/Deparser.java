@@ -44,10 +44,6 @@ public final class Deparser {
 
     /// Returns a deparser for display. It qualifies only the names that the search path would not
     /// find.
-    public static Deparser forUsers(CatalogView catalog, boolean isPretty) {
-        return forUsers(
-                catalog, Formats.DEFAULT, isPretty ? DeparseStyle.PRETTY : DeparseStyle.PLAIN);
-    }
 
     public static Deparser forUsers(CatalogView catalog, Formats formats, DeparseStyle style) {
         var names = new CurrentNames(new ObjectNameText(catalog, false), catalog);

@@ -54,7 +54,9 @@ final class ExpressionText {
             }
             case Expr.Row e -> {
                 row(out, presentFields(out, e));
-                if (e.type() != Oids.RECORD && (showsImplicit || out.style.isExact())) {
+                if (e.type() != Oids.RECORD
+                        && (showsImplicit || out.style.isExact())
+                        && !mustStayImplicit(out, e)) {
                     out.add("::" + out.names.type(e.type(), -1));
                 }
             }
@@ -148,8 +150,8 @@ final class ExpressionText {
     }
 
     private static void cast(SqlWriter out, Expr expression, CastNode cast, boolean showsImplicit) {
-        var argument = withoutLength(cast);
-        if (cast.isImplicit() && !showsImplicit) {
+        var argument = cast.argument();
+        if (cast.isImplicit() && (!showsImplicit || mustStayImplicit(out, expression))) {
             if (expression instanceof Expr.CoerceToDomain) {
                 write(out, argument, false);
             } else {
@@ -167,24 +169,20 @@ final class ExpressionText {
             boolean isRow =
                     argument instanceof Expr.Row && !(expression instanceof Expr.CoerceToDomain);
             operand(out, argument, isRow, expression);
-            if (out.style.isExact() && argument instanceof Expr.ArrayOf array) {
+            if (out.style.isExact()
+                    && CastNode.withoutImplicit(argument) instanceof Expr.ArrayOf array) {
                 // Otherwise the outer cast would be read as a cast of each element.
-                out.add("::" + out.names.type(array.type(), -1));
+                out.add("::" + out.names.type(array.type(), array.typmod()));
             }
             out.close();
         }
         out.add("::" + out.names.type(cast.type(), cast.typmod()));
     }
 
-    /// Returns the argument of a cast. For a length coercion, skips the cast to the same type below
-    /// it.
-    private static Expr withoutLength(CastNode cast) {
-        var inner = CastNode.of(cast.argument());
-        if (inner == null || cast.typmod() < 0) {
-            return cast.argument();
-        }
-        boolean isFirstHalf = inner.typmod() < 0 && inner.type() == cast.type();
-        return isFirstHalf ? inner.argument() : cast.argument();
+    /// Returns whether stored SQL must omit a cast. An implicit cast rejects a string that is too
+    /// long, and the same cast would cut the string if it were written.
+    private static boolean mustStayImplicit(SqlWriter out, Expr cast) {
+        return out.style.isExact() && CastNode.mayRejectLength(cast);
     }
 
     private static void choice(SqlWriter out, Expr.Case choice) {

@@ -4,6 +4,7 @@ import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A function, aggregate, window function or procedure, as `pg_proc` describes it.
@@ -35,5 +36,16 @@ public record Procedure(
         return source.equals(RoutineCalls.SOURCE)
                 ? RoutineCalls.function(this)
                 : Builtins.function(source);
+    }
+
+    /// Returns the names of the parameters that a call passes; none if no parameter has a name.
+    public List<String> inputNames() {
+        if (modes.isEmpty() || names.isEmpty()) {
+            return names;
+        }
+        return IntStream.range(0, modes.size())
+                .filter(i -> modes.get(i).isInput())
+                .mapToObj(names::get)
+                .toList();
     }
 }

@@ -10,9 +10,12 @@ import dev.mainstay.sql.ast.SortBy;
 import dev.mainstay.sql.ast.WindowDef;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// Parses function calls, with WITHIN GROUP, FILTER and OVER.
 final class FunctionCallParser {
+
+    private static final Pattern BINDING = Pattern.compile("/\\*oid (\\d{1,10})\\*/");
 
     private FunctionCallParser() {}
 
@@ -34,6 +37,7 @@ final class FunctionCallParser {
                 false,
                 false,
                 true,
+                0,
                 location);
     }
 
@@ -66,14 +70,17 @@ final class FunctionCallParser {
 
     /// Parses the parenthesized arguments of a call, and nothing after them.
     static FuncCall application(Tokens t, List<String> name, int location) {
+        int boundOid = boundOid(t);
         t.expect(LPAREN);
         if (t.accept(RPAREN)) {
-            return new FuncCall(name, List.of(), location);
+            return new FuncCall(
+                    name, List.of(), List.of(), null, null, false, false, false, false, false,
+                    boundOid, location);
         }
         if (t.accept(STAR)) {
             t.expect(RPAREN);
             return new FuncCall(
-                    name, List.of(), List.of(), null, null, false, true, false, false, false,
+                    name, List.of(), List.of(), null, null, false, true, false, false, false, 0,
                     location);
         }
         var isDistinct = t.accept(DISTINCT);
@@ -108,7 +115,18 @@ final class FunctionCallParser {
                 isDistinct,
                 isVariadic,
                 false,
+                boundOid,
                 location);
+    }
+
+    /// Returns the oid that stored SQL has in a comment before the arguments of a call, or 0.
+    private static int boundOid(Tokens t) {
+        var gap = t.gapBefore();
+        if (gap.isEmpty()) {
+            return 0;
+        }
+        var comment = BINDING.matcher(gap);
+        return comment.matches() ? (int) Long.parseLong(comment.group(1)) : 0;
     }
 
     /// Parses one or more comma-separated arguments.
@@ -159,6 +177,7 @@ final class FunctionCallParser {
                 call.aggDistinct(),
                 call.funcVariadic(),
                 call.isSqlSyntax(),
+                call.boundOid(),
                 call.location());
     }
 

@@ -90,6 +90,11 @@ final class Tokens {
         return ends[index];
     }
 
+    /// Returns the white space and comments between the previous token and the current one.
+    String gapBefore() {
+        return text.substring(ends[at - 1], starts[at]);
+    }
+
     /// Returns the current token.
     Token peek() {
         return kinds[at];

@@ -83,7 +83,7 @@ record IndexExpressions(
                 context, ExprTree.map(expression, child -> prepared(entry, context, child)));
     }
 
-    private static Expr simplified(PlanContext context, Expr node) {
+    static Expr simplified(PlanContext context, Expr node) {
         var canonical = CanonicalExpressions.at(0, node);
         try {
             return Simplifier.simplify(context, canonical);

@@ -24,20 +24,14 @@ public final class RowRuleReader {
             if (column.isGenerated() && !column.isDropped() && column.defaultText() != null) {
                 generated.put(
                         column.number(),
-                        row(
-                                table,
-                                context.read(
-                                        table,
-                                        column.defaultText(),
-                                        column.type(),
-                                        column.typmod())));
+                        rule(table, column.defaultText(), column.type(), column.typmod(), context));
             }
         }
         var checks = new LinkedHashMap<Integer, Expr>();
         for (var constraint : checks(table)) {
             var text = constraint.expression();
             if (text != null) {
-                checks.put(constraint.oid(), row(table, context.read(table, text, Oids.BOOL, -1)));
+                checks.put(constraint.oid(), rule(table, text, Oids.BOOL, -1, context));
             }
         }
         var indexes = new LinkedHashMap<Integer, Plan.IndexRule>();
@@ -70,16 +64,26 @@ public final class RowRuleReader {
         var parts = new ArrayList<@Nullable Expr>(index.parts().size());
         for (var part : index.parts()) {
             var text = part.expression();
-            parts.add(text == null ? null : row(table, context.read(table, text, 0, -1)));
+            parts.add(text == null ? null : rule(table, text, 0, -1, context));
             isPlain &= text == null;
         }
         return isPlain
                 ? null
                 : new Plan.IndexRule(
                         parts,
-                        predicate == null
-                                ? null
-                                : row(table, context.read(table, predicate, Oids.BOOL, -1)));
+                        predicate == null ? null : rule(table, predicate, Oids.BOOL, -1, context));
+    }
+
+    private static Expr rule(
+            Relation table, String sql, int type, int typmod, PlanContext context) {
+        return row(table, simplified(context.read(table, sql, type, typmod), context));
+    }
+
+    /// Folds the constants of an expression that is not part of a query, like PostgreSQL's
+    /// `expression_planner`. A part that folding removes cannot fail at run time.
+    public static Expr simplified(Expr expression, PlanContext context) {
+        return IndexExpressions.simplified(
+                context, ExprTree.map(expression, child -> simplified(child, context)));
     }
 
     /// Rewrites an expression over the columns of entry 1 to read the table's row as input 0.

@@ -41,6 +41,7 @@ public final class CanonicalExpressions {
                             e.isVolatile(),
                             keepsSqlSyntax && !isCast(e) ? e.form() : Expr.Form.CALL,
                             e.arguments(),
+                            null,
                             location);
             case Expr.OperatorCall e ->
                     new Expr.OperatorCall(

@@ -71,9 +71,17 @@ public sealed interface Expr {
         SQL_SYNTAX
     }
 
+    /// Which arguments of a call were written, if some were named or left to their defaults.
+    ///
+    /// @param positional the number of leading arguments without a name
+    /// @param named the indexes of the named arguments, in the order in which they were written
+    record Notation(int positional, List<Integer> named) {}
+
     /// A function call, or a cast that calls a function.
     ///
     /// @param isVolatile whether the result may change from call to call within one statement
+    /// @param arguments one for each parameter, with defaults filled in
+    /// @param notation null if all arguments were written by position
     record FunctionCall(
             int function,
             int type,
@@ -83,13 +91,14 @@ public sealed interface Expr {
             boolean isVolatile,
             Form form,
             List<Expr> arguments,
+            @Nullable Notation notation,
             int location)
             implements Expr {
 
         /// Creates a call of a function that is neither volatile, variadic nor set-returning.
         public FunctionCall(
                 int function, int type, int typmod, Form form, List<Expr> arguments, int location) {
-            this(function, type, typmod, false, false, false, form, arguments, location);
+            this(function, type, typmod, false, false, false, form, arguments, null, location);
         }
     }
 
@@ -274,7 +283,12 @@ public sealed interface Expr {
 
     /// ARRAY[…]; with `isNested` the elements are arrays themselves.
     record ArrayOf(int type, int elementType, boolean isNested, List<Expr> elements, int location)
-            implements Expr {}
+            implements Expr {
+        @Override
+        public int typmod() {
+            return elements.isEmpty() ? -1 : sharedTypmod(elements, isNested ? type : elementType);
+        }
+    }
 
     /// ROW(…), of type `record` or of a composite type.
     record Row(int type, List<Expr> fields, List<String> names, int location) implements Expr {}

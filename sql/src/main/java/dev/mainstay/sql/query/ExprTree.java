@@ -196,6 +196,7 @@ public final class ExprTree {
                             e.isVolatile(),
                             e.form(),
                             map(e.arguments(), by),
+                            e.notation(),
                             e.location());
             case Expr.OperatorCall e ->
                     new Expr.OperatorCall(

@@ -88,4 +88,9 @@ final class RecordShapes implements VariableResolver {
     public VariableConflict conflict() {
         return columnsWin ? VariableConflict.COLUMN : names.conflict();
     }
+
+    @Override
+    public boolean isStoredSql() {
+        return names.isStoredSql();
+    }
 }

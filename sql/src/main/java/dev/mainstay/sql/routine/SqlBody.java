@@ -77,6 +77,9 @@ record SqlBody(
     /// Returns the scope of the input parameters, which have these types.
     static VariableScope names(Routine routine, List<Integer> types, VariableAllocator allocator) {
         var names = new VariableScope(null, routine.name());
+        if (routine.isStandard()) {
+            names.markStoredSql();
+        }
         int next = 0;
         for (var parameter : routine.parameters()) {
             if (parameter.isInput()) {

@@ -15,6 +15,7 @@ final class VariableScope {
     private final boolean isLoop;
     private final Map<String, VariableSlot> slots = new HashMap<>();
     private VariableConflict conflict = VariableConflict.ERROR;
+    private boolean isStoredSql;
 
     /// @param label the block's label, which can qualify its variables
     VariableScope(@Nullable VariableScope outer, @Nullable String label) {
@@ -51,6 +52,15 @@ final class VariableScope {
 
     VariableConflict conflict() {
         return outer == null ? conflict : outer.conflict();
+    }
+
+    /// Marks the only scope of a SQL-standard body.
+    void markStoredSql() {
+        isStoredSql = true;
+    }
+
+    boolean isStoredSql() {
+        return isStoredSql;
     }
 
     void add(String name, VariableSlot slot) {

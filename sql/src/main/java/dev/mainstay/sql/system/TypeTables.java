@@ -91,8 +91,13 @@ final class TypeTables {
         var grants = catalog.grants(BuiltInObjects.CLASS_TYPE, type.oid(), 0);
         request.add(
                 cells.text(text)
-                        .text(text)
+                        .text(text == null ? null : withoutBindings(text))
                         .value(AclItems.array(Privileges.texts(grants, catalog))));
+    }
+
+    /// Returns stored SQL without the comments that bind its calls to functions.
+    private static String withoutBindings(String stored) {
+        return stored.replaceAll("/\\*oid \\d+\\*/\\(", "(");
     }
 
     private static int owner(CatalogView catalog, PgType type) {

@@ -10,6 +10,7 @@ import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.plan.RowRuleReader;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.row.LargeValue;
@@ -287,7 +288,7 @@ public final class StoredRewrite implements TableRewrite {
             Context context, Relation before, Relation after, Map<Integer, Expr> values) {
         try (var execution = execution(context)) {
             var layout = tables.layout(after, execution);
-            var rules = context.env().engine().tableRules().of(after);
+            var rules = rewriteRules(context, before, after);
             var loader = tables.loader(after, rules, execution);
             var primary = layout.primary();
             if (primary == null) {
@@ -315,6 +316,14 @@ public final class StoredRewrite implements TableRewrite {
             }
         }
         buildIndexes(context, after);
+    }
+
+    /// Returns the rules for rewritten rows. As in PostgreSQL, a generated column keeps its stored
+    /// values unless the column is new.
+    private static Plan.RowRules rewriteRules(Context context, Relation before, Relation after) {
+        var all = context.env().engine().tableRules().of(after);
+        var generated = new TreeMap<>(all.generated()).tailMap(before.columns().size(), false);
+        return new Plan.RowRules(generated, all.checks(), all.indexes(), all.views());
     }
 
     /// Passes each row of `before` to the consumer, converted to the columns of `after`.

@@ -83,8 +83,8 @@ class DeparserTest {
                                     DdlExpressionKind.CHECK,
                                     0,
                                     -1);
-            var plain = Deparser.forUsers(CATALOG, false);
-            var pretty = Deparser.forUsers(CATALOG, true);
+            var plain = Deparser.forUsers(CATALOG, Formats.DEFAULT, DeparseStyle.PLAIN);
+            var pretty = Deparser.forUsers(CATALOG, Formats.DEFAULT, DeparseStyle.PRETTY);
             assertThat(plain.expression(expression, orders)).isEqualTo(sample.plain);
             assertThat(pretty.expression(expression, orders)).isEqualTo(sample.pretty);
         }
