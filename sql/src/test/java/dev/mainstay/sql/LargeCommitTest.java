@@ -87,6 +87,17 @@ class LargeCommitTest {
     }
 
     @Test
+    void aStatementThatLocksManyRows_seesWhatOthersCommitAheadOfIt() {
+        ask(
+                "begin; declare c cursor for select id, v from t order by id for update; move 200"
+                        + " in c");
+
+        askOther("update t set v = 7 where id = 202; delete from t where id = 203");
+
+        assertThat(ask("fetch 3 from c")).startsWith("201|0\n202|7\n204|0");
+    }
+
+    @Test
     void aSerializableTransaction_failsOnlyIfItHasReadTheTable() {
         askOther("begin isolation level serializable; select count(*) from side");
         ask(UPDATE_ALL);

@@ -85,6 +85,7 @@ final class LockedRows implements Rows {
 
     @Override
     public void close() {
+        locks.forEach(RowLock::close);
         input.close();
     }
 }

@@ -197,6 +197,7 @@ final class MergedRows implements Rows {
 
     @Override
     public void close() {
+        lock.close();
         input.close();
     }
 }

@@ -237,6 +237,7 @@ final class ModifiedRows implements Rows {
 
     @Override
     public void close() {
+        lock.close();
         input.close();
     }
 }

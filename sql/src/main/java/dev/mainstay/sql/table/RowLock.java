@@ -6,6 +6,7 @@ import dev.mainstay.sql.kind.LockWaitPolicy;
 import dev.mainstay.sql.plan.tree.Recheck;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.NewestRows;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Locks the rows that a plan has read from one table, and finds the newest version of each, even
 /// if its primary key has changed. PostgreSQL's counterpart is `table_tuple_lock`. Belongs to one
 /// statement's thread.
-final class RowLock {
+final class RowLock implements AutoCloseable {
 
     /// The result of locking a row, like PostgreSQL's `TM_Result`.
     enum LockResult {
@@ -35,6 +36,7 @@ final class RowLock {
     private final TableLayout layout;
     private final int keyColumn;
     private final LockWaitPolicy waitPolicy;
+    private final NewestRows newestRows;
 
     /// The last result of [#lockNewest]. The fields below hold that row's key, version and lock
     /// strength.
@@ -49,6 +51,7 @@ final class RowLock {
         this.layout = layout;
         this.keyColumn = keyColumn;
         this.waitPolicy = waitPolicy;
+        newestRows = transaction.openNewestRows(IndexKeys.endOfPrefix(layout.rowPrefix()));
     }
 
     /// Locks the table's row within a row of the plan, and adds its version to the read set.
@@ -126,7 +129,7 @@ final class RowLock {
             if (!isWritten && !mayKeepVersion && !acquire(strength)) {
                 return LockResult.BUSY;
             }
-            var now = transaction.getNewest(key);
+            var now = transaction.getNewest(key, newestRows);
             boolean isSame = seen == 0 || (since == seen && now != null && now.revision() == seen);
             var move = isSame ? null : transaction.moves().find(key, since);
             if (move == null && isWritten) {
@@ -207,5 +210,10 @@ final class RowLock {
 
     private @Nullable Object[] decoded(StoredRow row) {
         return layout.decode(key, row.value(), row.offset(), transaction);
+    }
+
+    @Override
+    public void close() {
+        newestRows.close();
     }
 }

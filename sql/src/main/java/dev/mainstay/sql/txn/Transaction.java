@@ -184,6 +184,10 @@ public final class Transaction {
     /// regardless of the snapshot. For unique and foreign key checks, and for a row whose lock was
     /// waited for. The caller must hold the key's lock.
     public @Nullable StoredRow getNewest(byte[] key) {
+        return getNewest(key, null);
+    }
+
+    public @Nullable StoredRow getNewest(byte[] key, @Nullable NewestRows rows) {
         if (!privateRanges.prepareRead(key)) {
             return null;
         }
@@ -191,7 +195,12 @@ public final class Transaction {
         if (own != null) {
             return own.value() == null ? null : new StoredRow(own.value(), 0, 0);
         }
-        return StoredRow.of(store.record(key));
+        return StoredRow.of(rows == null ? store.record(key) : rows.record(key));
+    }
+
+    /// Opens a reader that speeds [#getNewest] up for many rows of the table that ends at `end`.
+    public NewestRows openNewestRows(byte[] end) {
+        return new NewestRows(store, end);
     }
 
     /// Scans the rows with `from <= key < to`. Under SERIALIZABLE the range joins the read set.

@@ -4,8 +4,8 @@
 /// - Entry points: [Database] begins and commits transactions; [ReplicatedStore] is what the server
 ///   or a test provides underneath; [Feature] gates new formats.
 /// - Reading: [TransactionSnapshots], [StatementSnapshot], [MergedCursor], [KeyCursor],
-///   [StoredRow], [Isolation], [Recency], [ReadProof], [LeaderSnapshots], [ExportedSnapshots],
-///   [SharedView], [ReplayControl], [SnapshotTooOld].
+///   [StoredRow], [NewestRows], [Isolation], [Recency], [ReadProof], [LeaderSnapshots],
+///   [ExportedSnapshots], [SharedView], [ReplayControl], [SnapshotTooOld].
 /// - Writing: [WriteBuffer], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
 ///   [PrivateRanges], [PrivateRange], [DeadRanges], [ReadRanges], [SpilledEffects],
 ///   [BufferedEffects].

@@ -1,89 +1,49 @@
 package dev.mainstay.statemachine.apply;
 
+import dev.mainstay.statemachine.storage.AscendingLookup;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteReader;
 import dev.mainstay.statemachine.storage.ColumnFamily;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the point reads of a command whose keys ascend from a cursor over `current`. A step to
-/// the next row costs a quarter of a point read. Where the keys lie far apart, the reads go to the
-/// store as usual. Apply thread only.
+/// The store as the apply thread reads it. The commands that stage and fold intents read thousands
+/// of ascending keys, and get them through an [AscendingLookup]. Apply thread only.
 final class AscendingReads implements ByteReader {
 
-    /// The most rows that the cursor passes to reach a key.
-    private static final int STEPS_MAX = 4;
-
-    /// So many point reads follow a cursor that has failed to reach its key.
-    private static final int PAUSE = 64;
-
     private final ByteReader stored;
+    private final AscendingLookup lookup;
     private boolean isActive;
-    private @Nullable ByteCursor cursor;
-
-    /// The store has no row from `wanted` up to, but not including, `reached`. The cursor is at
-    /// `reached`.
-    private byte[] wanted = {};
-
-    private byte[] reached = {};
-    private int pause;
 
     AscendingReads(ByteReader stored) {
         this.stored = stored;
+        lookup =
+                new AscendingLookup(
+                        stored::scanNearby, key -> stored.get(ColumnFamily.CURRENT, key));
     }
 
     /// Runs a command that reads in ascending order. The store must not change meanwhile.
     <T> T during(Supplier<T> command) {
         isActive = true;
-        pause = 0;
-        try {
+        try (lookup) {
             return command.get();
         } finally {
             isActive = false;
-            closeCursor();
         }
+    }
+
+    /// Returns whether the last such command read neighbouring rows. The next one probably does so
+    /// too, and then gains nothing by reading each key ahead.
+    boolean isDense() {
+        return lookup.isDense();
     }
 
     @Override
     public byte @Nullable [] get(ColumnFamily family, byte[] key) {
-        if (!isActive || family != ColumnFamily.CURRENT || pause-- > 0) {
-            return stored.get(family, key);
-        }
-        var rows = moveTo(key);
-        if (rows == null) {
-            closeCursor();
-            pause = PAUSE;
-            return stored.get(family, key);
-        }
-        return Arrays.equals(reached, key) ? rows.value() : null;
-    }
-
-    /// Returns the cursor at the first row from `key` on, or null if that row is not near.
-    private @Nullable ByteCursor moveTo(byte[] key) {
-        if (cursor == null) {
-            cursor = stored.scanNearby(key);
-        } else if (Arrays.compareUnsigned(key, wanted) < 0) {
-            return null;
-        } else if (Arrays.compareUnsigned(key, reached) <= 0) {
-            return cursor;
-        }
-        wanted = key;
-        for (int steps = 0; steps < STEPS_MAX && cursor.next(); steps++) {
-            reached = cursor.key();
-            if (Arrays.compareUnsigned(reached, key) >= 0) {
-                return cursor;
-            }
-        }
-        return null;
-    }
-
-    private void closeCursor() {
-        if (cursor != null) {
-            cursor.close();
-            cursor = null;
-        }
+        return isActive && family == ColumnFamily.CURRENT
+                ? lookup.get(key)
+                : stored.get(family, key);
     }
 
     @Override
@@ -109,7 +69,7 @@ final class AscendingReads implements ByteReader {
 
     @Override
     public boolean isWaitingForDisk() {
-        return stored.isWaitingForDisk();
+        return stored.isWaitingForDisk() && !(isActive && isDense());
     }
 
     @Override

@@ -159,7 +159,12 @@ public final class Transition {
 
     /// Returns the keys that the entry names, plus the first keys of the leases that it ends.
     private NamedKeys keysToReadAhead(List<Command> entry) {
-        var named = NamedKeys.of(entry);
+        var named =
+                NamedKeys.of(
+                        entry.stream()
+                                .filter(command ->
+                                        !(command instanceof StageIntents && rows.isDense()))
+                                .toList());
         for (var command : entry) {
             switch (command) {
                 case RevokeLease revoke -> named.keys().addAll(leaseKeysAhead(revoke.lease()));
