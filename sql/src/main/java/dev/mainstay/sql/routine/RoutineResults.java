@@ -83,12 +83,36 @@ final class RoutineResults {
         if (result instanceof PgRecord record
                 && row != null
                 && (record.typeOid() != type || type == Oids.RECORD)) {
-            checkFields(record.types(), row);
+            checkFields(
+                    record.types(),
+                    row,
+                    "returned record type does not match expected record type");
         }
         return coerce(frame, result, from);
     }
 
-    private static void checkFields(List<PgType> given, List<PgType> wanted) {
+    /// Checks a row that a SQL function returns as a whole for its OUT parameters or its column
+    /// definition list. Of its fields, only string literals are converted.
+    void checkAnonymousRow(@Nullable Object result) {
+        if (result instanceof PgRecord record && row != null) {
+            var message = "function return row and query-specified return row do not match";
+            int given = RowTypes.count(record.types());
+            if (given != RowTypes.count(row)) {
+                throw mismatch(
+                        message,
+                        "Returned row contains %d attribute%s, but query expects %d."
+                                .formatted(given, given == 1 ? "" : "s", RowTypes.count(row)));
+            }
+            var types = new ArrayList<>(record.withoutDropped().types());
+            var wanted = row.stream().filter(field -> field.oid() != Oids.VOID).toList();
+            for (int i = 0; i < types.size(); i++) {
+                types.set(i, types.get(i).oid() == Oids.UNKNOWN ? wanted.get(i) : types.get(i));
+            }
+            checkFields(types, row, message);
+        }
+    }
+
+    private static void checkFields(List<PgType> given, List<PgType> wanted, String message) {
         int next = 0;
         int place = 0;
         for (var type : wanted) {
@@ -101,7 +125,7 @@ final class RoutineResults {
             }
             if (next < given.size() && given.get(next++).oid() != type.oid()) {
                 throw mismatch(
-                        "returned record type does not match expected record type",
+                        message,
                         "Returned type %s does not match expected type %s in column %d."
                                 .formatted(
                                         TypeNames.format(given.get(next - 1)),

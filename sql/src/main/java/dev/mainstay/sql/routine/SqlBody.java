@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.RowColumn;
+import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.routine.RoutineHost.Bindings;
 import dev.mainstay.sql.routine.RoutineHost.StatementResult;
@@ -20,7 +21,8 @@ record SqlBody(
         CompiledRoutine code,
         List<EmbeddedSql> statements,
         VariableScope names,
-        @Nullable RoutineExpression expression)
+        @Nullable RoutineExpression expression,
+        boolean isProcedure)
         implements RoutineExecutor.Body {
 
     private static final String RETURN = "RETURN ";
@@ -53,7 +55,12 @@ record SqlBody(
                         List.of(),
                         types.size(),
                         1);
-        return new SqlBody(code, commands, names, expression(signature, commands, names, catalog));
+        return new SqlBody(
+                code,
+                commands,
+                names,
+                expression(signature, commands, names, catalog),
+                routine.kind() == RoutineKind.PROCEDURE);
     }
 
     private static @Nullable RoutineExpression expression(
@@ -175,11 +182,18 @@ record SqlBody(
         }
     }
 
-    private static @Nullable Object result(
-            Frame frame, List<RowColumn> columns, @Nullable Object[] row) {
+    private @Nullable Object result(Frame frame, List<RowColumn> columns, @Nullable Object[] row) {
         var results = frame.results;
-        if (!results.isRow()
-                || (columns.size() == 1 && (row[0] instanceof PgRecord || row[0] == null))) {
+        // A single column of a row type is the whole result of a function, but a procedure returns
+        // it in its one output parameter.
+        boolean isWholeRow =
+                !isProcedure
+                        && columns.size() == 1
+                        && (row[0] instanceof PgRecord || row[0] == null);
+        if (isWholeRow && results.type == Oids.RECORD) {
+            results.checkAnonymousRow(row[0]);
+        }
+        if (!results.isRow() || isWholeRow) {
             return results.coerce(frame, row[0], columns.getFirst().type().oid());
         }
         var record = RowTypes.record(RowTypes.of(columns), row.clone());

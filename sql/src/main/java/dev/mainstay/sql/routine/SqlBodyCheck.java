@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.StatementMemory;
+import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Formats;
@@ -105,9 +106,12 @@ final class SqlBodyCheck {
     /// Returns true if a single column is the whole result row, and not its first field.
     private boolean isWholeRow(Expr column) {
         int wanted = RowTypes.base(catalog, signature.result());
-        return wanted != Oids.RECORD
-                && (RowTypes.base(catalog, column.type()) == wanted
-                        || (column instanceof Expr.Row && column.type() == Oids.RECORD));
+        int given = RowTypes.base(catalog, column.type());
+        if (wanted == Oids.RECORD) {
+            return signature.routine().kind() != RoutineKind.PROCEDURE
+                    && (given == Oids.RECORD || RowTypes.of(catalog, given) != null);
+        }
+        return given == wanted || (column instanceof Expr.Row && column.type() == Oids.RECORD);
     }
 
     private String name(int type) {
