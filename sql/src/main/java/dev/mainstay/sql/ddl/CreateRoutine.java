@@ -270,6 +270,7 @@ final class CreateRoutine {
         draft.oid = known.oid();
         draft.owner = known.owner();
         put(draft);
+        new FunctionIndexes(ddl).rebuild(known, draft.build());
     }
 
     /// Returns the error message if the replacement changes something that callers rely on, else
@@ -312,5 +313,6 @@ final class CreateRoutine {
         var draft = new RoutineDraft(routine);
         new RoutineOptions(ddl, draft).set(statement.actions());
         ddl.put(draft.build());
+        new FunctionIndexes(ddl).rebuild(routine, draft.build());
     }
 }

@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import java.util.HashMap;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,7 @@ public final class DdlExecutor {
         var transaction = context.transaction();
         int mark = transaction.mark();
         boolean mayRestart = transaction.tables().isSnapshotReplaceable();
+        var failedRebuilds = new HashMap<Integer, String>();
         while (true) {
             var path = context.env().catalog();
             var before =
@@ -59,6 +61,7 @@ public final class DdlExecutor {
             var editor =
                     new CatalogEditor(context.database(), transaction, context.catalog(), before);
             var ddl = new DdlStatement(context, editor);
+            ddl.failedRebuilds.putAll(failedRebuilds);
             try {
                 long rows = work.applyAsLong(ddl);
                 transaction.release(mark);
@@ -68,6 +71,9 @@ public final class DdlExecutor {
             } catch (SqlException e) {
                 ddl.sendNotices();
                 throw e;
+            } catch (FunctionIndexes.RebuildFailure e) {
+                transaction.restartAt(mark);
+                failedRebuilds.put(e.index, String.valueOf(e.getMessage()));
             } catch (CatalogChangedException _) {
                 transaction.restartAt(mark);
                 if (!mayRestart) {

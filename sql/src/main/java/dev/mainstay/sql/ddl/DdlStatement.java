@@ -21,7 +21,9 @@ import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.table.TableRewrite;
 import dev.mainstay.sql.txn.Feature;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,6 +39,9 @@ final class DdlStatement {
     final DdlContext context;
     final CatalogEditor editor;
     final ObjectLocks locks;
+
+    /// The error of each index, by oid, that an earlier attempt of the statement could not rebuild.
+    final Map<Integer, String> failedRebuilds = new HashMap<>();
 
     private final List<Notice> notices = new ArrayList<>(0);
 

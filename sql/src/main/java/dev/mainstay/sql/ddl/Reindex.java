@@ -12,8 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Rebuilds those indexes of a table whose entries may be wrong: indexes that call a user-defined
-/// function, which CREATE OR REPLACE FUNCTION can change, and those that [KeyVersions] finds. If a
-/// new key version changes no stored key, only the descriptor is written, and readers do not wait.
+/// function, which may not be as immutable as it is declared, and those that [KeyVersions] finds.
+/// If a new key version changes no stored key, only the descriptor is written, and readers do not
+/// wait.
 final class Reindex {
 
     private final DdlStatement ddl;
@@ -60,7 +61,7 @@ final class Reindex {
         }
     }
 
-    private void run(Relation table, List<Index> indexes) {
+    void run(Relation table, List<Index> indexes) {
         boolean isSuspect = indexes.stream().anyMatch(index -> isSuspect(table, index));
         ddl.lock(table, isSuspect ? TableLockMode.ACCESS_EXCLUSIVE : TableLockMode.SHARE);
         ddl.checkUnused(table, "REINDEX");

@@ -16,7 +16,7 @@
 /// - ALTER TABLE: [AlterTable], [AlterTableState], [AlterTablePasses], [AddColumn],
 ///   [AlterColumnType], [TypeWidening], [ColumnActions], [InapplicableActions], [RowTypeUsers].
 /// - Constraints and indexes: [KeyConstraintDdl], [KeyFromIndex], [CheckConstraintDdl],
-///   [ForeignKeyDdl], [CreateIndex], [AlterIndex], [Reindex], [OperatorClasses],
+///   [ForeignKeyDdl], [CreateIndex], [AlterIndex], [Reindex], [FunctionIndexes], [OperatorClasses],
 ///   [ConcurrentIndexes], [IndexPhases].
 /// - Routines and triggers: [CreateRoutine], [AlterRoutine], [RoutineNames], [RoutineOptions],
 ///   [RoutineSignatures], [StandardBody], [TriggerDdl], [TransitionTables].

@@ -1,0 +1,143 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Reference;
+import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/// Rebuilds the indexes that call a function whose results may have changed. PostgreSQL leaves that
+/// to the user. Here a writer finds a row's old entry by computing its key, so a stale index would
+/// keep entries of deleted rows, and return updated rows twice.
+final class FunctionIndexes {
+
+    /// Bad values, duplicate keys, and errors in the function's body.
+    private static final Set<String> BODY_ERROR_CLASSES =
+            Set.of("0A", "21", "22", "23", "2F", "42", "P0");
+
+    private final DdlStatement ddl;
+
+    /// Restarts the statement, which then marks the index invalid. The new definition is accepted,
+    /// as in PostgreSQL, so that the user can mend the rows and run REINDEX.
+    static final class RebuildFailure extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        final int index;
+
+        RebuildFailure(int index, SqlException cause) {
+            super(cause.getMessage(), cause);
+            this.index = index;
+        }
+    }
+
+    FunctionIndexes(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    /// Rebuilds the indexes, unless the function computes the same as before. The catalog must
+    /// already hold the new definition.
+    void rebuild(Routine before, Routine now) {
+        if (computesTheSame(before, now)) {
+            return;
+        }
+        var changed = withCallers(now);
+        var tables = new TreeSet<Integer>();
+        for (int function : changed) {
+            ddl.view().relationsMentioning(function).forEach(table -> tables.add(table.oid()));
+        }
+        for (int oid : tables) {
+            var table = table(oid);
+            if (table.session() != 0
+                    && table.namespace() != ddl.context.catalog().temporaryNamespace()) {
+                continue;
+            }
+            for (var index : table.indexes()) {
+                if (table.references().stream()
+                        .anyMatch(
+                                use -> use.dependent() == index.oid() && isCallOf(use, changed))) {
+                    rebuild(table(oid), index);
+                }
+            }
+        }
+    }
+
+    private Relation table(int oid) {
+        return Objects.requireNonNull(ddl.view().relation(oid));
+    }
+
+    private void rebuild(Relation table, Relation.Index index) {
+        var failure = ddl.failedRebuilds.get(index.oid());
+        if (failure != null) {
+            invalidate(table, index, failure);
+            return;
+        }
+        try {
+            new Reindex(ddl).run(table, List.of(index));
+        } catch (SqlException e) {
+            throw BODY_ERROR_CLASSES.contains(e.state().code().substring(0, 2))
+                    ? new RebuildFailure(index.oid(), e)
+                    : e;
+        }
+        ddl.notice(
+                "rebuilt index \"%s\", which calls the changed function".formatted(index.name()));
+    }
+
+    private void invalidate(Relation table, Relation.Index index, String failure) {
+        ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
+        var invalid = new IndexDraft(index);
+        invalid.isValid = false;
+        var draft = new RelationDraft(table);
+        draft.indexes.set(table.indexes().indexOf(index), invalid.build());
+        ddl.put(draft.build());
+        ddl.warn(
+                SqlState.WARNING,
+                "index \"%s\" calls the changed function, and is invalid until REINDEX succeeds: %s"
+                        .formatted(index.name(), failure));
+    }
+
+    private static boolean computesTheSame(Routine a, Routine b) {
+        return a.source().equals(b.source())
+                && a.parameters().equals(b.parameters())
+                && a.isStrict() == b.isStrict()
+                && a.settings().equals(b.settings());
+    }
+
+    /// Returns the oids of the function and of all that may call it, directly or not. A body in
+    /// quotes lists no references, so it counts as a caller if it has the name before a
+    /// parenthesis.
+    private Set<Integer> withCallers(Routine function) {
+        var found = new HashSet<>(List.of(function.oid()));
+        var routines = ddl.view().routines();
+        var waiting = new ArrayDeque<>(List.of(function));
+        while (!waiting.isEmpty()) {
+            var called = waiting.remove();
+            var call =
+                    Pattern.compile(
+                            "(?i)(?<![\\w$])" + Pattern.quote(called.name()) + "\"?\\s*\\(");
+            for (var routine : routines) {
+                Interrupts.check();
+                boolean isCaller =
+                        routine.references().stream().anyMatch(use -> isCallOf(use, found))
+                                || (!routine.isStandard() && call.matcher(routine.source()).find());
+                if (isCaller && found.add(routine.oid())) {
+                    waiting.add(routine);
+                }
+            }
+        }
+        return found;
+    }
+
+    private static boolean isCallOf(Reference use, Set<Integer> functions) {
+        return use.catalog() == BuiltInObjects.CLASS_PROCEDURE && functions.contains(use.object());
+    }
+}
