@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.StoredRow;
@@ -98,6 +99,9 @@ final class ParentCheck {
         }
         Runnable check =
                 () -> {
+                    if (entry != null && isObsolete(constraint, child, values, entry)) {
+                        return;
+                    }
                     if (entry == null || !exists(layout, index, entry)) {
                         reportMissing(constraint, child, parent, values);
                     } else {
@@ -109,6 +113,18 @@ final class ParentCheck {
         } else {
             check.run();
         }
+    }
+
+    /// Returns whether both the parent and the child are gone. With a fixed snapshot, the search
+    /// for that parent would fail with 40001.
+    private boolean isObsolete(
+            Constraint constraint, TableLayout child, @Nullable Object[] values, byte[] entry) {
+        var transaction = execution.transaction();
+        return isChangeable
+                && usesSnapshot
+                && transaction.isolation() != Isolation.READ_COMMITTED
+                && transaction.getNewest(entry) == null
+                && !keys.isReferredTo(child.table(), constraint, values);
     }
 
     private void remember(byte[] entry) {
@@ -185,15 +201,32 @@ final class ParentCheck {
                 transaction.lock(row, RowLockMode.KEY_SHARE, LockWait.BLOCK);
             }
             var found = transaction.getNewest(entry);
-            if (found == null) {
+            var owner = found == null ? null : owner(parent, index, entry, found);
+            if (!index.index().holdsRows()) {
+                checkSameParent(parent, index, entry, owner);
+            }
+            if (owner == null) {
                 return false;
             }
-            var owner = owner(parent, index, entry, found);
             if (Arrays.equals(owner, row)) {
                 transaction.readSet().expectPresent(entry);
                 return !isIndexNewer || isVisible(parent, index, entry, owner);
             }
             row = owner;
+        }
+    }
+
+    /// Throws 40001 if a concurrent transaction has taken the key from the row that has it in a
+    /// fixed snapshot. The row's lock does not tell, because FOR KEY SHARE accepts updated rows.
+    ///
+    /// @param owner the row that has the key now, or null
+    private void checkSameParent(
+            TableLayout parent, IndexKeys index, byte[] entry, byte @Nullable [] owner) {
+        var seen = execution.transaction().writerLocks().inFixedSnapshot(entry);
+        if (seen != null && !Arrays.equals(owner, owner(parent, index, entry, seen))) {
+            throw new SqlException(
+                    SqlState.T_R_SERIALIZATION_FAILURE,
+                    "could not serialize access due to concurrent update");
         }
     }
 

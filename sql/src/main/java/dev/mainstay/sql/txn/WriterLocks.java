@@ -106,6 +106,12 @@ public final class WriterLocks {
         return hasFixedSnapshot() && !isOwn.test(key) && transaction.getCommitted(key) == null;
     }
 
+    /// Returns a key's value in the snapshot of REPEATABLE READ or SERIALIZABLE. Returns null under
+    /// READ COMMITTED, and for a key that this transaction has written.
+    public @Nullable StoredRow inFixedSnapshot(byte[] key) {
+        return hasFixedSnapshot() && !isOwn.test(key) ? transaction.getCommitted(key) : null;
+    }
+
     /// A SERIALIZABLE transaction that has found a unique key free must not learn from a duplicate
     /// key error that a concurrent transaction took the key. It gets 40001, so that it tries again.
     ///
