@@ -42,6 +42,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -150,6 +151,17 @@ class AdministratorsTest {
         } catch (StatusRuntimeException e) {
             return e.getStatus().getCode();
         }
+    }
+
+    @Test
+    void theNodesFiles_areShownToAdministratorsOnly() throws SQLException {
+        var config = place.config();
+        assertThat(place.sql("SHOW data_directory")).isEqualTo(config.directory().toString());
+        assertThat(Path.of(place.sql("SHOW config_file"))).isAbsolute().content().contains("hba");
+        assertThat(Path.of(place.sql("SHOW hba_file"))).hasContent(TRUST);
+        assertThat(place.sql("SHOW ssl")).isEqualTo("on");
+        assertThatThrownBy(() -> place.sql("SET ROLE app; SHOW data_directory"))
+                .hasMessageContaining("pg_read_all_settings");
     }
 
     @Test

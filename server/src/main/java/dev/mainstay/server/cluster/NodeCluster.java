@@ -16,6 +16,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -54,6 +55,9 @@ public final class NodeCluster implements Cluster {
     /// Volatile: set once, by the thread that starts the node.
     private volatile Supplier<String> joinOptions = () -> "";
 
+    /// Volatile: set once, by the thread that starts the node.
+    private volatile Map<String, String> nodeSettings = Map.of();
+
     public NodeCluster(
             Gateway gateway,
             EventLog eventLog,
@@ -88,6 +92,15 @@ public final class NodeCluster implements Cluster {
     /// Sets the source of `pg_hba_file_rules`.
     public void setHbaRules(Supplier<List<HbaRuleRow>> shown) {
         rules = shown;
+    }
+
+    public void setNodeSettings(Map<String, String> values) {
+        nodeSettings = values;
+    }
+
+    @Override
+    public Map<String, String> nodeSettings() {
+        return nodeSettings;
     }
 
     /// Sets the options that follow the address in the command that starts a new member.

@@ -27,7 +27,8 @@ public final class ConfigLoader {
     }
 
     public static NodeConfig load(Path file) throws BadConfig {
-        return load(parse(file), file.toAbsolutePath().normalize().resolveSibling(""));
+        var absolute = file.toAbsolutePath().normalize();
+        return read(parse(file)).build(absolute.resolveSibling(""), absolute);
     }
 
     /// Returns the memory of a node that is about to be started with this file.
@@ -55,7 +56,7 @@ public final class ConfigLoader {
 
     /// @param folder what a relative `node.directory` is relative to
     public static NodeConfig load(Config raw, Path folder) throws BadConfig {
-        return read(raw).build(folder);
+        return read(raw).build(folder, null);
     }
 
     private static ConfigLoader read(Config raw) throws BadConfig {
@@ -87,11 +88,12 @@ public final class ConfigLoader {
         }
     }
 
-    private NodeConfig build(Path folder) throws BadConfig {
+    private NodeConfig build(Path folder, @Nullable Path file) throws BadConfig {
         var listen = listen();
         return new NodeConfig(
                 text("node.name"),
                 folder.resolve(text("node.directory")).normalize(),
+                file,
                 listen,
                 advertise(listen),
                 raft(),

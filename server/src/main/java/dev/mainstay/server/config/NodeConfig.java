@@ -3,18 +3,22 @@ package dev.mainstay.server.config;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A node's configuration. [ConfigLoader] creates and validates it; the rest of the node trusts it.
 ///
 /// @param name the node's name, unique in the cluster
 /// @param directory the data directory, absolute
+/// @param file the file that was read, absolute; null if the settings came from elsewhere
 /// @param listen where the ports are bound
 /// @param advertise how other machines reach this node
 /// @param group the group that the data directory must belong to; 0 for any
 public record NodeConfig(
         String name,
         Path directory,
+        @Nullable Path file,
         Listen listen,
         Advertise advertise,
         Raft raft,
@@ -52,8 +56,22 @@ public record NodeConfig(
                         security.isTlsRequired,
                         security.areMembersEncrypted);
         return new NodeConfig(
-                name, directory, listen, advertise, raft, retention, limits, storage, http, own,
-                group);
+                name, directory, file, listen, advertise, raft, retention, limits, storage, http,
+                own, group);
+    }
+
+    /// Returns the values that SHOW has for PostgreSQL's settings of the same meaning.
+    public Map<String, String> asPostgresSettings() {
+        return Map.of(
+                "config_file", Objects.toString(file, ""),
+                "data_directory", directory.toString(),
+                "hba_file", Objects.toString(security.hbaFile, ""),
+                "listen_addresses", listen.host,
+                "ssl", security.certificate == null ? "off" : "on",
+                "ssl_ca_file", Objects.toString(security.clientCa, ""),
+                "ssl_cert_file", Objects.toString(security.certificate, ""),
+                "ssl_crl_file", Objects.toString(security.revoked, ""),
+                "ssl_key_file", Objects.toString(security.key, ""));
     }
 
     /// Returns the message that tells an operator how to fix [#isOpenToAll].

@@ -165,6 +165,7 @@ public final class SqlServer implements AutoCloseable {
                 new LogStatistics(dependencies.gauges, identity.currentDirectory(), store.times());
         var cluster = new NodeCluster(gateway, eventLog, digestCheck, log);
         cluster.setHbaRules(() -> HbaFileRules.of(rules));
+        cluster.setNodeSettings(config.asPostgresSettings());
         cluster.setJoinOptions(() -> ConfiguredTls.joinOptions(config));
         var engine = new SqlEngine(database, cluster);
         int number = CancelForwarder.number(identity.member());

@@ -87,7 +87,7 @@ public interface Backend {
     /// committed yet can no longer commit.
     @Nullable String outcome(String key);
 
-    /// Returns all settings that `pg_settings` lists.
+    /// Returns the settings that `pg_settings` lists for the current role.
     Collection<Setting> settings();
 
     /// Returns a setting's value in its base unit, as `pg_settings` shows it.

@@ -3,6 +3,7 @@ package dev.mainstay.sql.service;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,12 @@ public interface Cluster {
     /// Returns this node's host-based authentication rules, in order.
     default List<HbaRuleRow> hbaRules() {
         return List.of();
+    }
+
+    /// Returns the values that PostgreSQL's settings of files, TLS and addresses have on this node,
+    /// such as `data_directory`.
+    default Map<String, String> nodeSettings() {
+        return Map.of();
     }
 
     /// Returns this node's name.

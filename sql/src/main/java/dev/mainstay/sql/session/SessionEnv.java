@@ -105,7 +105,7 @@ final class SessionEnv implements Env {
 
     @Override
     public @Nullable String setting(String name) {
-        return context.settings.show(name);
+        return context.state.show(name);
     }
 
     @Override

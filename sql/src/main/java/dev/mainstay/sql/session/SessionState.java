@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class SessionState implements Backend, SessionSettings.Session {
 
     private static final String NONE = "none";
+    private static final int READ_ALL_SETTINGS = 3374;
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
 
     /// The values of `synchronous_commit`, weakest first.
@@ -227,7 +228,23 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public Collection<Setting> settings() {
-        return SettingList.shown();
+        return SettingList.shown().stream().filter(setting -> canRead(setting.name())).toList();
+    }
+
+    private boolean canRead(String setting) {
+        return !SettingList.RESTRICTED.contains(setting) || isMemberOf(READ_ALL_SETTINGS);
+    }
+
+    /// Returns a setting as SHOW prints it, or null if no setting has this name. Throws 42501 if
+    /// the current role may not read the setting.
+    @Nullable String show(String name) {
+        var setting = SettingList.find(name);
+        if (setting != null && !canRead(setting.name())) {
+            throw denied(
+                    "must be superuser or have privileges of pg_read_all_settings to examine \"%s\""
+                            .formatted(name));
+        }
+        return context.settings.show(name);
     }
 
     @Override
@@ -275,6 +292,16 @@ final class SessionState implements Backend, SessionSettings.Session {
             case "transaction_deferrable" -> onOff(context.block.modes().isDeferrable());
             case "seed" -> "unavailable";
             case "primary_conninfo" -> primary();
+            case "config_file",
+                    "data_directory",
+                    "hba_file",
+                    "listen_addresses",
+                    "ssl",
+                    "ssl_ca_file",
+                    "ssl_cert_file",
+                    "ssl_crl_file",
+                    "ssl_key_file" ->
+                    context.env.engine().cluster().nodeSettings().get(name);
             case "ha.last_commit_lsn" -> LsnSetting.show(context.block.committedLsn());
             default -> null;
         };

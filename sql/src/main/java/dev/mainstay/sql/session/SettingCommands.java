@@ -41,7 +41,7 @@ final class SettingCommands {
     RunningStatement show(VariableShowStmt show) {
         var rows = new ArrayList<@Nullable Object[]>();
         if (show.name().equals("all")) {
-            for (var setting : SettingList.shown()) {
+            for (var setting : context.state.settings()) {
                 rows.add(
                         new @Nullable Object[] {
                             setting.name(),
@@ -55,7 +55,7 @@ final class SettingCommands {
                 // Another session may have changed the setting with ALTER SYSTEM.
                 context.node.currentCatalog();
             }
-            var value = context.settings.show(show.name());
+            var value = context.state.show(show.name());
             if (value == null) {
                 throw new SqlException(
                         SqlState.UNDEFINED_OBJECT,

@@ -72,6 +72,17 @@ public final class SettingList {
                     "recovery_min_apply_delay",
                     "synchronous_standby_names");
 
+    /// The settings that only superusers and members of `pg_read_all_settings` may read.
+    public static final Set<String> RESTRICTED =
+            Set.of(
+                    "config_file",
+                    "data_directory",
+                    "external_pid_file",
+                    "hba_file",
+                    "ident_file",
+                    "ssl_dh_params_file",
+                    "unix_socket_directories");
+
     /// Settings that exist but are not listed in `pg_settings`.
     private static final Set<String> HIDDEN =
             Set.of("default_with_oids", "is_superuser", "role", "seed", "session_authorization");

@@ -2,7 +2,7 @@ package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.seed.Seed;
-import dev.mainstay.sql.setting.SettingList;
+import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
@@ -31,7 +31,7 @@ final class ServerTables {
 
     static void settings(SystemScan request) {
         var session = request.env().session().backend();
-        for (var setting : SettingList.shown()) {
+        for (var setting : session.settings()) {
             var name = setting.name();
             if (!request.wants(1, name)) {
                 continue;
@@ -39,6 +39,8 @@ final class ServerTables {
             var own = session.rawSetting(name);
             var value = own == null ? setting.initial() : own;
             var seed = SETTINGS.get(name);
+            boolean isOfNode =
+                    setting.context() == Setting.Context.POSTMASTER || name.startsWith("ssl");
             boolean isDefault = value.equals(setting.initial());
             request.add(
                     new SystemRowBuilder(17)
@@ -50,12 +52,15 @@ final class ServerTables {
                             .text(setting.extra())
                             .text(setting.context().label())
                             .text(setting.kind().name().toLowerCase(Locale.ROOT))
-                            .text(isDefault ? "default" : "session")
+                            .text(
+                                    isDefault
+                                            ? "default"
+                                            : isOfNode ? "configuration file" : "session")
                             .text(seed == null ? null : seed.optional("min_val"))
                             .text(seed == null ? null : seed.optional("max_val"))
                             .textArray(setting.choices())
                             .text(setting.boot())
-                            .text(setting.initial())
+                            .text(isOfNode ? value : setting.initial())
                             .nulls(2)
                             .flag(false));
         }
