@@ -6,6 +6,7 @@ import dev.mainstay.jepsen.checker.LargeTransactionChecker;
 import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,10 @@ final class SqlLargeWorkload implements Workload {
     private static final double REWRITES_PER_SECOND = 0.5;
     private static final double TOUCHES_PER_SECOND = 2;
     private static final double LOOKS_PER_SECOND = 1;
+
+    /// A call may queue behind both rewriters. If its client gave up, its statement would still
+    /// run, and such statements would pile up.
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final Kind kind;
     private final boolean isTidy;
@@ -103,7 +108,9 @@ final class SqlLargeWorkload implements Workload {
         var random = scope.random(0);
         List<Worker> workers = new ArrayList<>();
         for (var who = 0; who < 2; who++) {
-            var link = SqlLink.ofWriter(site, who, Connection.TRANSACTION_READ_COMMITTED);
+            var link =
+                    SqlLink.ofWriter(site, who, Connection.TRANSACTION_READ_COMMITTED)
+                            .waiting(TIMEOUT);
             var client = scope.client();
             workers.add(
                     new SteppingWorker(
@@ -111,7 +118,7 @@ final class SqlLargeWorkload implements Workload {
                             () -> write(client, link, "rewrite", rewrite),
                             link::close));
         }
-        var leader = SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED);
+        var leader = SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED).waiting(TIMEOUT);
         var toucher = scope.client();
         workers.add(
                 new SteppingWorker(
@@ -140,7 +147,7 @@ final class SqlLargeWorkload implements Workload {
 
     private Worker reader(WorkloadScope scope, int node, String mode) {
         var client = scope.client();
-        var link = SqlLink.toNode(scope.site(), node, "ha.read_mode=" + mode);
+        var link = SqlLink.toNode(scope.site(), node, "ha.read_mode=" + mode).waiting(TIMEOUT);
         return new SteppingWorker(
                 LOOKS_PER_SECOND,
                 () -> {
@@ -171,7 +178,7 @@ final class SqlLargeWorkload implements Workload {
         var client = new WorkloadScope(site, name()).client();
         for (var node = 0; node < site.nodes(); node++) {
             var where = WorkloadScope.at(node, "strict");
-            try (var link = SqlLink.toNode(site, node, "ha.read_mode=strict")) {
+            try (var link = SqlLink.toNode(site, node, "ha.read_mode=strict").waiting(TIMEOUT)) {
                 var _ = SqlLink.insist(() -> look(site, client, link, where));
             }
         }

@@ -22,6 +22,7 @@ final class SqlLink implements AutoCloseable {
 
     private final String url;
     private final int isolation;
+    private Duration timeout;
     private @Nullable Connection connection;
 
     private SqlLink(
@@ -37,11 +38,10 @@ final class SqlLink implements AutoCloseable {
         this.url =
                 "jdbc:postgresql://%s/postgres?user=postgres&targetServerType=%s"
                                 .formatted(String.join(",", addresses), role)
-                        + "&connectTimeout=2&hostRecheckSeconds=0&socketTimeout="
-                        + Math.max(1, site.callTimeout().toSeconds())
-                        + "&options="
+                        + "&connectTimeout=2&hostRecheckSeconds=0&options="
                         + URLEncoder.encode(options.toString(), StandardCharsets.UTF_8);
         this.isolation = isolation;
+        timeout = site.callTimeout();
     }
 
     /// Creates a link to the current leader.
@@ -82,6 +82,12 @@ final class SqlLink implements AutoCloseable {
 
     private static SqlLink to(WorkloadTarget site, int node, int isolation, String... settings) {
         return new SqlLink(site, List.of(site.sqlAddress(node)), "any", isolation, settings);
+    }
+
+    /// Lets each call of this link take up to `longer`. Call this before the first one.
+    SqlLink waiting(Duration longer) {
+        timeout = longer;
+        return this;
     }
 
     /// The statements of a transaction, without the commit.
@@ -138,7 +144,9 @@ final class SqlLink implements AutoCloseable {
     }
 
     private Connection connect() throws SQLException {
-        var fresh = DriverManager.getConnection(url);
+        var fresh =
+                DriverManager.getConnection(
+                        url + "&socketTimeout=" + Math.max(1, timeout.toSeconds()));
         try {
             if (isolation != STATEMENTS_ALONE) {
                 fresh.setTransactionIsolation(isolation);
