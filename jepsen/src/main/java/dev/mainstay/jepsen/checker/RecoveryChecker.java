@@ -21,7 +21,7 @@ public final class RecoveryChecker implements Consumer<Event> {
     private static final Duration ALL_STARTED = Duration.ofMinutes(4);
     private static final String ALL_WERE_DOWN = "/all";
     // The SQL writes, whose acknowledgements carry no revision.
-    private static final Set<String> SQL = Set.of("transfer", "txn");
+    private static final Set<String> SQL = Set.of("transfer", "txn", "change", "rewrite", "touch");
     // Fewer attempted writes than this prove nothing, because the suite itself may have stalled.
     private static final int WRITES_MIN = 20;
 

@@ -15,7 +15,9 @@ public final class FileHandles {
     private static final Logger LOG = LoggerFactory.getLogger(FileHandles.class);
 
     private static final int STORE_FILES_MIN = 64;
-    private static final int STORE_FILES_MAX = 512;
+
+    /// A bulk load leaves a file for every few megabytes, and a read of a closed file is slow.
+    private static final int STORE_FILES_MAX = 16_384;
 
     /// Reserved for log files, connections to members, and whatever opens between two counts.
     private static final int OTHERS = 64;
