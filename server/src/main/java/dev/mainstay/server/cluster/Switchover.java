@@ -14,6 +14,10 @@ public final class Switchover {
 
     private static final long POLL_MILLIS = 5;
 
+    /// The time limit of one request. A leader that is cut off never answers, and its successor
+    /// must be asked before the caller's timeout is over.
+    private static final long REQUEST_NANOS_MAX = Duration.ofSeconds(5).toNanos();
+
     private final Supplier<MemberStatus> status;
     private final Transfer transfer;
 
@@ -23,6 +27,9 @@ public final class Switchover {
         void to(@Nullable MemberId target, Duration timeout)
                 throws LogOperationException, InterruptedException;
     }
+
+    /// One term of a leader. A member that is elected again must be asked again.
+    private record Tenure(MemberId leader, long term) {}
 
     public Switchover(Supplier<MemberStatus> status, Transfer transfer) {
         this.status = status;
@@ -36,7 +43,7 @@ public final class Switchover {
             throws LogOperationException, InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
         MemberId old = null;
-        MemberId asked = null;
+        Tenure asked = null;
         for (long left = timeout.toNanos(); left > 0; left = end - System.nanoTime()) {
             var now = status.get();
             var leader = now.leader();
@@ -47,8 +54,9 @@ public final class Switchover {
                 if (isWanted && (!leader.equals(now.self()) || now.isReady())) {
                     return leader;
                 }
-                if (!isWanted && !leader.equals(asked) && tryTransfer(target, left)) {
-                    asked = leader;
+                var tenure = new Tenure(leader, now.term());
+                if (!isWanted && !tenure.equals(asked) && tryTransfer(target, left)) {
+                    asked = tenure;
                 }
             }
             Thread.sleep(POLL_MILLIS);
@@ -59,7 +67,7 @@ public final class Switchover {
     private boolean tryTransfer(@Nullable MemberId target, long nanos)
             throws LogOperationException, InterruptedException {
         try {
-            transfer.to(target, Duration.ofNanos(nanos));
+            transfer.to(target, Duration.ofNanos(Math.min(nanos, REQUEST_NANOS_MAX)));
             return true;
         } catch (LogOperationException e) {
             if (e.kind() == Kind.NOT_LEADER || e.kind() == Kind.TIMED_OUT) {

@@ -14,7 +14,6 @@ import dev.mainstay.server.gateway.PendingCommand;
 import dev.mainstay.statemachine.command.Command;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -315,10 +314,13 @@ public final class PeerLinks implements Peers, PeerCalls {
             }
         } catch (StatusRuntimeException e) {
             // The next leader knows whether the operation was done.
-            boolean isGone = e.getStatus().getCode() == Status.Code.UNAVAILABLE;
-            throw new LogOperationException(
-                    isGone ? Kind.NOT_LEADER : Kind.FAILED,
-                    "the leader did not answer: " + e.getStatus());
+            var kind =
+                    switch (e.getStatus().getCode()) {
+                        case UNAVAILABLE -> Kind.NOT_LEADER;
+                        case DEADLINE_EXCEEDED -> Kind.TIMED_OUT;
+                        default -> Kind.FAILED;
+                    };
+            throw new LogOperationException(kind, "the leader did not answer: " + e.getStatus());
         }
     }
 

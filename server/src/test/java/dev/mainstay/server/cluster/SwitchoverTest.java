@@ -11,8 +11,10 @@ import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Role;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +56,46 @@ class SwitchoverTest {
 
         assertThat(switchover.run(N3, LONG)).isEqualTo(N3);
         assertThat(elected).isEmpty();
+    }
+
+    /// The target was elected, and lost the leadership before it was ready.
+    @Test
+    void aLeaderThatIsElectedAgain_isAskedAgain() throws Exception {
+        var term = new AtomicLong(1);
+        var at = new LogIndex(1);
+        var reelecting =
+                new Switchover(
+                        () ->
+                                new MemberStatus(
+                                        N3,
+                                        Role.FOLLOWER,
+                                        term.get(),
+                                        true,
+                                        leader,
+                                        at,
+                                        at,
+                                        at,
+                                        at),
+                        (_, _) -> leader = term.addAndGet(2) == 3 ? N1 : N2);
+
+        assertThat(reelecting.run(N2, LONG)).isEqualTo(N2);
+    }
+
+    @Test
+    void aLeaderThatNeverAnswers_doesNotGetTheWholeTimeout() throws Exception {
+        var at = new LogIndex(1);
+        var limits = new ArrayList<Duration>();
+        var recording =
+                new Switchover(
+                        () -> new MemberStatus(N3, Role.FOLLOWER, 1, true, leader, at, at, at, at),
+                        (_, timeout) -> {
+                            limits.add(timeout);
+                            leader = N2;
+                        });
+
+        recording.run(N2, LONG);
+
+        assertThat(limits).containsExactly(Duration.ofSeconds(5));
     }
 
     @Test
