@@ -160,8 +160,9 @@ final class Appender extends LogAppenderBase {
         return heldSinceNanos == NOT_HELD ? POLL_MILLIS : HOLD_MILLIS;
     }
 
-    /// Makes Ratis check a joining member, and abort the join if the member has been silent too
-    /// long. In a busy group Ratis checks only when it is notified of a response.
+    /// Makes Ratis check a joining member: it completes the join if the member has caught up, and
+    /// aborts it if the member has been silent too long. Ratis itself checks only when it is
+    /// notified of a response, or after an idle election timeout.
     private void nudgeJoin() {
         if (isJoining()) {
             getLeaderState().onFollowerSuccessAppendEntries(getFollower());
@@ -358,10 +359,9 @@ final class Appender extends LogAppenderBase {
         var answer = installs.ask(request, InstallSnapshotReplyProto.parser());
         isJoinFailing = answer.getResult() == GroupGuard.FETCH_FAILS && isJoining();
         recordResponse();
-        if (isJoinFailing) {
-            nudgeJoin();
-        }
         installAnswered(answer);
+        // In an idle group no entry follows the checkpoint, so nothing else would end the join.
+        nudgeJoin();
         return true;
     }
 
