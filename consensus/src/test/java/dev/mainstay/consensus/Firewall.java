@@ -67,9 +67,14 @@ public final class Firewall {
     }
 
     /// Runs `then` at the next [#heal]: whatever lost a message breaks then, as a connection would.
+    /// Runs `then` at once if the wires were healed since the caller saw the cut.
     public void whenHealed(Runnable then) {
         synchronized (onHeal) {
-            onHeal.add(then);
+            if (!cut.isEmpty()) {
+                onHeal.add(then);
+                return;
+            }
         }
+        then.run();
     }
 }

@@ -3,14 +3,13 @@ package dev.mainstay.server;
 import dev.mainstay.client.Mainstay;
 import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.ratis.LocalGroup;
 import dev.mainstay.server.cli.MemberAddresses;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.Tls;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
@@ -36,15 +35,12 @@ record InProcessNode(Path file, NodeConfig config) {
                                 "node.directory = " + name,
                                 "disk.reserve = 0"));
         all.addAll(List.of(lines));
-        // All ports are held at once, so that none is given twice.
-        var held = new ArrayList<ServerSocket>();
+
         for (var use : List.of("sql", "grpc", "raft", "http")) {
-            held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            all.add("listen.%s_port = %d".formatted(use, held.getLast().getLocalPort()));
+
+            all.add("listen.%s_port = %d".formatted(use, LocalGroup.freePort()));
         }
-        for (var socket : held) {
-            socket.close();
-        }
+
         var file = Files.write(folder.resolve(name + ".conf"), all);
         return new InProcessNode(file, ConfigLoader.load(file));
     }

@@ -52,13 +52,13 @@ class AppenderTest {
     @Test
     void aReadOfTheLogThatThrows_isTriedAgain_andTheFollowerCounts(@TempDir Path root)
             throws Exception {
-        try (var group = LocalGroup.started(root, 3, options -> options.smallSegments().calm())) {
+        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::smallSegments)) {
             var first = group.awaitLeader();
             var away = group.followersOf(first).getFirst();
             away.stop();
             LogFixtures.commitKilobytes(first, 300);
             restartWithOldEntriesOnDiskOnly(group);
-            var leader = group.awaitLeader();
+            var leader = group.elect();
             var hidden = LogFixtures.closedSegments(leader);
             for (var file : hidden) {
                 Files.move(file, root.resolve(file.getFileName()));

@@ -13,9 +13,8 @@ class DeadConnectionTest {
 
     @Test
     void aGroupWhoseConnectionsAllDied_worksAgain() throws Exception {
-        try (var group = LocalGroup.started(root, 3)) {
-            var leader = group.awaitLeader();
-            leader.commit("before");
+        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::shortTimeout)) {
+            var leader = group.commit("before");
             group.firewall().silently();
             for (var node : group.nodes()) {
                 group.firewall().isolate(node.id(), group.ids());
@@ -26,19 +25,19 @@ class DeadConnectionTest {
 
             group.firewall().heal();
 
-            group.awaitLeader().commit("after");
+            group.commit("after");
         }
     }
 
     @Test
     void aFollowerWhoseConnectionDied_hearsAgain() throws Exception {
-        try (var group = LocalGroup.started(root, 3)) {
+        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::shortTimeout)) {
             var leader = group.awaitLeader();
             var deaf = group.followersOf(leader).getFirst();
             group.firewall().silently();
             group.firewall().cut(leader.id(), deaf.id());
-            leader.commit("x");
-            Await.until("it noticed", () -> deaf.log().status().leader() == null);
+            group.commit("x");
+            Await.until("it noticed", () -> !leader.id().equals(deaf.log().status().leader()));
 
             group.firewall().heal();
 

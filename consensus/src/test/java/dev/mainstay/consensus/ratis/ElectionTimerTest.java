@@ -127,12 +127,11 @@ class ElectionTimerTest {
 
     @Test
     void aCampaignAgainstALeaderThatIsWell_changesNothing() throws Exception {
-        try (var group = patientGroup()) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             leader.commit("before");
             long term = leader.log().status().term();
             var follower = group.followersOf(leader).getFirst();
-            Await.until("following", () -> leader.id().equals(follower.log().status().leader()));
 
             Objects.requireNonNull(follower.log().current()).campaign(0);
 
@@ -148,12 +147,8 @@ class ElectionTimerTest {
 
     @Test
     void eachFollower_hasATurnOfItsOwn() throws Exception {
-        try (var group = patientGroup()) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
-            for (var follower : group.followersOf(leader)) {
-                Await.until(
-                        "following", () -> leader.id().equals(follower.log().status().leader()));
-            }
 
             assertThat(group.followersOf(leader))
                     .extracting(node -> Objects.requireNonNull(node.log().current()).turn())
@@ -163,14 +158,10 @@ class ElectionTimerTest {
 
     @Test
     void whoHasSomethingLeftToApply_letsOthersLead() throws Exception {
-        try (var group = patientGroup()) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             var behind = group.followersOf(leader).getFirst();
             var other = group.followersOf(leader).getLast();
-            for (var follower : group.followersOf(leader)) {
-                Await.until(
-                        "following", () -> leader.id().equals(follower.log().status().leader()));
-            }
 
             // It cannot apply anything meanwhile.
             synchronized (behind.machine()) {
@@ -193,10 +184,10 @@ class ElectionTimerTest {
 
     @Test
     void theSilenceOfALeaderThatIsCutOff_grows() throws Exception {
-        try (var group = patientGroup()) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             var follower = group.followersOf(leader).getFirst();
-            Await.until("following", () -> leader.id().equals(follower.log().status().leader()));
+
             var server = Objects.requireNonNull(follower.log().current());
 
             group.isolate(leader);
@@ -219,11 +210,5 @@ class ElectionTimerTest {
 
     private static RatisServer server(LocalGroup.Node node) {
         return Objects.requireNonNull(node.log().current());
-    }
-
-    /// No election but those that a test makes.
-    private LocalGroup patientGroup() throws Exception {
-        return LocalGroup.started(
-                root, 3, options -> options.electionTimeout(Duration.ofSeconds(10)));
     }
 }

@@ -38,7 +38,7 @@ class FailureTest {
 
     @Test
     void aMemberThatCannotApplyAnEntry_stops_andSkipsNothing() throws Exception {
-        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             var bad = group.followersOf(leader).getFirst();
             bad.machine().poison("poison");
@@ -87,14 +87,14 @@ class FailureTest {
                         3,
                         options -> {
                             options.diskStallTimeout = Duration.ofMillis(500);
-                            return options.machines(at -> new HeldMachine(at, held));
+                            return options.shortTimeout().machines(at -> new HeldMachine(at, held));
                         })) {
-            var leader = group.awaitLeader();
-            leader.commit("x");
+            var leader = group.commit("x");
             held.set(leader.machine());
             var _ = leader.propose("y");
 
-            group.awaitLeaderOtherThan(leader).commit("z");
+            group.awaitLeaderOtherThan(leader);
+            group.commit("z");
 
             assertThat(leader.machine().has("y")).isFalse();
             held.set(null);
@@ -252,13 +252,15 @@ class FailureTest {
     @Test
     void aVoteThatCannotBeMadeDurable_isNotGiven() throws Exception {
         try (var group =
-                LocalGroup.started(
+                new LocalGroup(
                         root,
                         3,
                         options -> {
                             options.disks = BrokenDisk::new;
-                            return options;
+                            return options.shortTimeout();
                         })) {
+            group.startAll();
+
             Await.until(
                     "a failure is told",
                     () ->
@@ -464,7 +466,10 @@ class FailureTest {
                     return 0;
                 };
         try (var group =
-                new LocalGroup(root, 3, options -> options.freeBytes(nothingFree, 16 * piece))) {
+                new LocalGroup(
+                        root,
+                        3,
+                        options -> options.shortTimeout().freeBytes(nothingFree, 16 * piece))) {
             var node = group.node(0);
             var ballast = node.directory().resolve("ballast");
             try (var file = new RandomAccessFile(ballast.toFile(), "rw")) {
@@ -475,7 +480,6 @@ class FailureTest {
             assertThat(Files.size(ballast)).isEqualTo(piece);
 
             group.node(1).start();
-
             group.awaitLeader();
             assertThat(ballast).doesNotExist();
         }

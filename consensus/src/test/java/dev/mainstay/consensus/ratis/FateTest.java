@@ -31,7 +31,7 @@ class FateTest {
 
     @Test
     void aProposalElsewhere_isRefused_withTheLeadersName() throws Exception {
-        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             leader.commit("x");
             var follower = group.followersOf(leader).getFirst();
@@ -50,14 +50,22 @@ class FateTest {
         try (var group = LocalGroup.started(root, 3)) {
             var old = group.awaitLeader();
             old.commit("before");
+            var before = old.log().status().last();
             for (var follower : group.followersOf(old)) {
                 group.firewall().cut(follower.id(), old.id());
             }
 
-            var lost = old.propose("ambiguous").get(60, TimeUnit.SECONDS);
+            var lost = old.propose("ambiguous");
+            for (var follower : group.followersOf(old)) {
+                Await.until(
+                        "in the log of " + follower.id(),
+                        () -> follower.log().status().flushed().compareTo(before) > 0);
+            }
+            old.stepDown();
 
-            assertThat(lost).isInstanceOf(Unknown.class);
+            assertThat(lost.get(60, TimeUnit.SECONDS)).isInstanceOf(Unknown.class);
             group.firewall().heal();
+            group.elect();
             for (var node : group.nodes()) {
                 Await.until("committed on " + node.id(), () -> node.machine().has("ambiguous"));
             }
@@ -170,7 +178,7 @@ class FateTest {
 
     @Test
     void concurrentProposers_shareEntries_andLoseNothing() throws Exception {
-        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm);
+        try (var group = LocalGroup.started(root, 3);
                 var threads = Executors.newFixedThreadPool(64)) {
             var leader = group.awaitLeader();
             Set<ProposalFailure> lost = ConcurrentHashMap.newKeySet();
@@ -203,7 +211,7 @@ class FateTest {
     /// Once an entry has its place, nobody may hear that it was refused: it may be committed yet.
     @Test
     void closing_doesNotKnowAboutWhatIsInTheLog() throws Exception {
-        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             leader.commit("before");
             group.isolate(leader);

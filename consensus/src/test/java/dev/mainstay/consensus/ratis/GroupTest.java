@@ -18,7 +18,7 @@ class GroupTest {
 
     @Test
     void commands_areAppliedInOneOrder_onEveryMember() throws Exception {
-        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
 
             for (int i = 0; i < 100; i++) {
@@ -43,7 +43,7 @@ class GroupTest {
 
     @Test
     void readIndex_coversWhatWasCommitted_onEveryMember() throws Exception {
-        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             leader.commit("x");
             var applied = leader.machine().applied().index();

@@ -17,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,16 +42,8 @@ class InstallTest {
     }
 
     private LocalGroup start() throws Exception {
-        return start(options -> options);
-    }
-
-    private LocalGroup start(UnaryOperator<LocalGroup.Options> change) throws Exception {
         return LocalGroup.started(
-                root,
-                3,
-                options ->
-                        change.apply(
-                                LogFixtures.smallSegments(options).machines(HookedMachine::new)));
+                root, 3, options -> options.smallSegments().machines(HookedMachine::new));
     }
 
     /// A follower stops, and its leader alone purges what that follower has not seen.
@@ -76,7 +67,7 @@ class InstallTest {
 
     @Test
     void aMemberBehindThePurgedLog_installsACheckpoint_andGoesOn() throws Exception {
-        try (var group = start(LocalGroup.Options::calm)) {
+        try (var group = start()) {
             var leader = group.awaitLeader();
             var away = leaveBehind(group, leader);
             var noted = new AtomicReference<>("");
@@ -108,7 +99,7 @@ class InstallTest {
     /// The log would be purged faster than a checkpoint is fetched, each time again.
     @Test
     void whatComesAfterACheckpointThatIsFetched_isKeptInTheLog() throws Exception {
-        try (var group = start(LocalGroup.Options::calm)) {
+        try (var group = start()) {
             var leader = group.awaitLeader();
             var away = leaveBehind(group, leader);
             leader.machine().keepForFetches();
@@ -145,7 +136,7 @@ class InstallTest {
 
             away.start();
             Await.until("the fetch began", killed::get);
-            var next = group.awaitLeaderOtherThan(leader);
+            var next = group.electOtherThan(leader);
             next.commit("later");
 
             awaitSame(away, next);
@@ -155,8 +146,7 @@ class InstallTest {
     /// With one fetch per leader, a storm of transfers would let none come to its end.
     @Test
     void theLeaderChangesDuringTheFetch_andTheNextOneIsServedByIt() throws Exception {
-        // A pause of the JVM is not to bring a third leader.
-        try (var group = start(o -> o.electionTimeout(Duration.ofSeconds(3)))) {
+        try (var group = start()) {
             var leader = group.awaitLeader();
             var away = leaveBehind(group, leader);
             var next = group.followersOf(leader).stream().filter(n -> n != away).findFirst().get();
@@ -198,6 +188,8 @@ class InstallTest {
         try (var group = start()) {
             var leader = group.awaitLeader();
             var away = leaveBehind(group, leader);
+            // The member waits this long for Ratis to pick the checkpoint up.
+            away.setElectionTimeout(Duration.ofMillis(600));
             var killed = new AtomicBoolean();
             afterAdopt.set(() -> {
                 leader.stop();
@@ -206,7 +198,7 @@ class InstallTest {
 
             away.start();
             Await.until("the checkpoint was adopted", killed::get);
-            var next = group.awaitLeaderOtherThan(leader);
+            var next = group.electOtherThan(leader);
             next.commit("later");
 
             awaitSame(away, next);
@@ -218,7 +210,7 @@ class InstallTest {
     /// The files are those of an earlier release, which did not note what it adopted.
     @Test
     void aMemberThatDiedBetweenAdoptingAndInstalling_startsFromTheCheckpoint() throws Exception {
-        try (var group = start(LocalGroup.Options::calm)) {
+        try (var group = start()) {
             var leader = group.awaitLeader();
             var away = leaveBehind(group, leader);
             var fetched = root.resolve("fetched");
@@ -237,7 +229,7 @@ class InstallTest {
     /// RATIS-2500: the checkpoint ends right before the leader's first entry.
     @Test
     void aMemberThatNeedsExactlyTheLeadersFirstEntry_isNotAskedToInstallForEver() throws Exception {
-        try (var group = start(LocalGroup.Options::calm)) {
+        try (var group = start()) {
             var away = endRightBeforeTheLeadersLog(group);
 
             away.start();
@@ -256,12 +248,9 @@ class InstallTest {
         var durable = away.machine().durable().index();
         away.stop();
         var next = group.followersOf(leader).getFirst();
-        // Segments end at term changes. A pause of the JVM may have made one already.
-        var last = group.awaitLeader();
-        if (!last.id().equals(next.id())) {
-            last.log().transferLeadership(next.id(), LogFixtures.PATIENCE);
-            group.awaitLeaderOtherThan(last);
-        }
+        // Segments end at term changes.
+        leader.log().transferLeadership(next.id(), LogFixtures.PATIENCE);
+        group.awaitLeaderOtherThan(leader);
         LogFixtures.commitKilobytes(next, 20);
         next.log().checkpoint();
         Await.until(
@@ -278,9 +267,7 @@ class InstallTest {
                         3,
                         options -> {
                             options.checkpointBytes = 100 << 10;
-                            // A pause of the JVM is not to be what the leader is lost by.
-                            return LogFixtures.smallSegments(options)
-                                    .electionTimeout(Duration.ofSeconds(3));
+                            return options.smallSegments();
                         })) {
             var leader = group.awaitLeader();
             group.followersOf(leader).getFirst().stop();

@@ -17,7 +17,9 @@ final class InterimLeaderTest {
 
     @Test
     void whoAloneHasTheLastEntriesAndCannotApply_passesThemOnWithItsPlace() throws Exception {
-        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
+        // The member that is behind lets others go first for half of this time.
+        var timeout = Duration.ofSeconds(5);
+        try (var group = LocalGroup.started(root, 3, options -> options.electionTimeout(timeout))) {
             var leader = group.awaitLeader();
             var behind = group.followersOf(leader).getFirst();
             var other = group.followersOf(leader).getLast();

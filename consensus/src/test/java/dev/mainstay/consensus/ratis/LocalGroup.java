@@ -45,10 +45,15 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Members of one group in one JVM, on loopback ports, with wires to cut. One test thread.
+///
+/// A busy machine pauses for seconds, so the election timeout is long, and the leader changes only
+/// when a test stops the leader or calls [#electOtherThan]. A test of the timeouts themselves takes
+/// [Options#shortTimeout], and must then expect an election at any line.
 public final class LocalGroup implements AutoCloseable {
 
     public static final long GROUP = 0x1234;
-    private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(600);
+    static final String FIRST_ELECTION = "raft.server.rpc.first-election.timeout.";
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
 
     /// A port that was given to a member which has not started is free for the next one that looks.
     /// Of the ports from 12,000 to 27,000.
@@ -60,7 +65,7 @@ public final class LocalGroup implements AutoCloseable {
     public static final class Options {
 
         Duration electionTimeout = ELECTION_TIMEOUT;
-        Duration diskStallTimeout = Duration.ofSeconds(5);
+        Duration diskStallTimeout = Duration.ofSeconds(30);
         long segmentBytesMax = 8 << 20;
         long keptBytes = 0;
         long checkpointBytes = 64 << 20;
@@ -79,10 +84,9 @@ public final class LocalGroup implements AutoCloseable {
             return this;
         }
 
-        /// For stories in which the leader is to stay: a busy machine pauses for longer than the
-        /// usual timeout.
-        public Options calm() {
-            return electionTimeout(Duration.ofSeconds(3));
+        /// For tests that wait for an election timeout. Any pause may then cause an election.
+        public Options shortTimeout() {
+            return electionTimeout(Duration.ofMillis(600));
         }
 
         public Options machines(Machines factory) {
@@ -154,13 +158,19 @@ public final class LocalGroup implements AutoCloseable {
     private final Options options;
     private final Firewall firewall = new Firewall();
     private final List<Node> nodes = new ArrayList<>();
+    private boolean isFounding;
 
     /// `count` founding members, not started.
     public LocalGroup(Path root, int count, UnaryOperator<Options> change) throws IOException {
         this.root = root;
         this.options = change.apply(new Options());
-        options.properties.putIfAbsent("raft.server.rpc.first-election.timeout.min", "100ms");
-        options.properties.putIfAbsent("raft.server.rpc.first-election.timeout.max", "300ms");
+        // A candidate in its first election waits only this long for votes, however often it tries.
+        options.properties.putIfAbsent(FIRST_ELECTION + "min", count == 1 ? "50ms" : "500ms");
+        options.properties.putIfAbsent(FIRST_ELECTION + "max", count == 1 ? "100ms" : "3s");
+        if (count == 1) {
+            // Ratis makes even a lone leader step down after a pause of this length.
+            options.properties.put("raft.server.leaderelection.leader.step-down.wait-time", "30s");
+        }
         for (int i = 0; i < count; i++) {
             nodes.add(newNode());
         }
@@ -176,10 +186,36 @@ public final class LocalGroup implements AutoCloseable {
     public static LocalGroup started(Path root, int count, UnaryOperator<Options> change)
             throws Exception {
         var group = new LocalGroup(root, count, change);
-        for (var node : group.nodes) {
-            node.start();
-        }
+        group.found();
         return group;
+    }
+
+    /// Starts the members, and returns when all of them follow one leader.
+    public void found() throws Exception {
+        try {
+            isFounding = true;
+            startAll();
+            isFounding = false;
+            Await.until(
+                    "all follow one leader",
+                    () -> {
+                        var leader = elect();
+                        return followersOf(leader).stream().allMatch(node -> node.follows(leader));
+                    });
+        } catch (Exception | AssertionError e) {
+            // Members that are left running would disturb the tests that follow.
+            close();
+            throw e;
+        }
+    }
+
+    /// Starts the members that are stopped, and leaves the election to them.
+    public void startAll() throws IOException, CannotStartException {
+        for (var node : nodes) {
+            if (!node.isUp()) {
+                node.start();
+            }
+        }
     }
 
     private Node newNode() {
@@ -200,7 +236,7 @@ public final class LocalGroup implements AutoCloseable {
     /// Below those that the kernel gives to outgoing connections: one of these may take a port
     /// while its member is stopped. So might tests in another process, but each has its own share.
     /// The other ports of a member lie above it.
-    private static int freePort() {
+    public static int freePort() {
         while (true) {
             int share = Integer.getInteger("test.fork", 0) % PORT_SHARES;
             int port = 12_000 + PORT_SHARES * ThreadLocalRandom.current().nextInt(3_750) + share;
@@ -262,6 +298,44 @@ public final class LocalGroup implements AutoCloseable {
         return found.getFirst();
     }
 
+    /// Returns the leader. If there is none, has one elected without waiting for a timeout.
+    public Node elect() throws Exception {
+        return electOtherThan(null);
+    }
+
+    /// Returns a leader other than `former`, and has one elected at once if there is none. A
+    /// `former` that is cut off goes on believing that it leads.
+    public Node electOtherThan(@Nullable Node former) throws Exception {
+        var found = new ArrayList<Node>();
+        Await.until(
+                "a leader",
+                () -> {
+                    var others =
+                            nodes.stream().filter(node -> node != former && node.isUp()).toList();
+                    others.stream()
+                            .filter(node -> node.log().status().isReady())
+                            .forEach(found::add);
+                    Elections.beginUnlessUnderWay(others.stream().map(Node::log).toList());
+                    return !found.isEmpty();
+                });
+        return found.getFirst();
+    }
+
+    /// Commits `command` through whichever member leads, and returns that member. Proposes again if
+    /// an election loses the proposal, so the command may be applied twice.
+    public Node commit(String command) throws Exception {
+        var committers = new ArrayList<Node>();
+        Await.until(
+                command + " committed",
+                () -> {
+                    var leader = awaitLeader();
+                    var lost = leader.propose(command);
+                    Await.until(command, () -> leader.machine().has(command) || lost.isDone());
+                    return leader.machine().has(command) && committers.add(leader);
+                });
+        return committers.getFirst();
+    }
+
     public List<Node> followersOf(Node leader) {
         return nodes.stream().filter(node -> node != leader && node.isUp()).toList();
     }
@@ -292,6 +366,7 @@ public final class LocalGroup implements AutoCloseable {
         private volatile Member member;
         private final Path directory;
         private int port;
+        private Duration electionTimeout = options.electionTimeout;
         private volatile @Nullable RatisLog log;
         private @Nullable StateMachine machine;
         private @Nullable Crew crew;
@@ -319,6 +394,30 @@ public final class LocalGroup implements AutoCloseable {
             boarded.serve(running);
         }
 
+        /// Gives the next start of this member an election timeout of its own.
+        void setElectionTimeout(Duration timeout) {
+            electionTimeout = timeout;
+        }
+
+        /// Campaigns as if the election timeout were over. A leader that is well stays.
+        public void campaign() {
+            Elections.campaign(log());
+        }
+
+        /// Gives up the leadership, as a leader does that has lost its majority.
+        public void stepDown() throws Exception {
+            Await.until(id() + " steps down", () -> Elections.stepDown(log()));
+        }
+
+        private boolean follows(Node leader) {
+            var own = log().status();
+            var leaders = leader.log().status();
+            return leader.id().equals(own.leader())
+                    && own.term() == leaders.term()
+                    && own.applied().value() >= 0
+                    && leader.log().matchIndex(id()).value() >= 0;
+        }
+
         /// The next start listens on another port; nobody else knows.
         public void move() {
             port = freePort();
@@ -336,7 +435,7 @@ public final class LocalGroup implements AutoCloseable {
                     directory,
                     "127.0.0.1",
                     port,
-                    options.electionTimeout,
+                    electionTimeout,
                     options.diskStallTimeout,
                     options.segmentBytesMax,
                     options.keptBytes,
@@ -347,8 +446,15 @@ public final class LocalGroup implements AutoCloseable {
         }
 
         TestHooks seams() {
+            var properties = new HashMap<>(options.properties);
+            if (isFounding && electionTimeout.toSeconds() > 1) {
+                // A member that misses the first election would otherwise campaign between two
+                // heartbeats, in the middle of a test.
+                properties.put(FIRST_ELECTION + "min", electionTimeout.toMillis() + "ms");
+                properties.put(FIRST_ELECTION + "max", 2 * electionTimeout.toMillis() + "ms");
+            }
             return new TestHooks(
-                    options.properties,
+                    properties,
                     new WireCutter(id(), firewall, installRequests, options.beforePort),
                     options.disks.get());
         }

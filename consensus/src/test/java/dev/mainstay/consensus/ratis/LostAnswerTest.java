@@ -12,14 +12,6 @@ class LostAnswerTest {
 
     @TempDir Path root;
 
-    private LocalGroup start() throws Exception {
-        return LocalGroup.started(
-                root,
-                3,
-                // The leader stays in office, though nobody answers it for a while.
-                options -> options.electionTimeout(Duration.ofSeconds(5)));
-    }
-
     /// Proposes `command`; its confirmation is lost with the connection.
     private static void proposeAndLose(LocalGroup group, LocalGroup.Node leader, String command)
             throws Exception {
@@ -46,7 +38,7 @@ class LostAnswerTest {
 
     @Test
     void anEntryWhoseAnswerWasLost_isCommitted_withoutAnotherOne() throws Exception {
-        try (var group = start()) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
 
             proposeAndLose(group, leader, "x");
@@ -58,7 +50,7 @@ class LostAnswerTest {
     /// It refuses to take such an entry again.
     @Test
     void anEntryThatTheFollowerHasCommitted_isNotSentForEver() throws Exception {
-        try (var group = start()) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             var followers = group.followersOf(leader);
             var deaf = followers.getFirst();

@@ -42,9 +42,7 @@ class MembershipTest {
 
     @Test
     void aNamedMember_leadsAfterATransfer() throws Exception {
-        // Long enough that no pause of the JVM takes leadership back from whom it was given to.
-        var timeout = Duration.ofSeconds(3);
-        try (var group = LocalGroup.started(root, 3, options -> options.electionTimeout(timeout))) {
+        try (var group = LocalGroup.started(root, 3)) {
             var old = group.awaitLeader();
             old.commit("x");
             var target = group.followersOf(old).getLast();
@@ -81,13 +79,13 @@ class MembershipTest {
                         }
                     });
 
-            group.awaitLeader().commit("x");
+            group.commit("x");
         }
     }
 
     @Test
     void aMemberJoinsFromAnEmptyDirectory_andVotes() throws Exception {
-        try (var group = LocalGroup.started(root, 1, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(root, 1)) {
             var leader = group.awaitLeader();
             leader.commit("x");
             var joiner = group.joiner();
@@ -104,9 +102,7 @@ class MembershipTest {
             joiner.start();
             Await.until("still a voter", () -> voters(joiner).size() == 2);
             assertThatThrownBy(() ->
-                            group.awaitLeader()
-                                    .log()
-                                    .changeMembers(joiner.member(), null, PATIENCE))
+                            group.elect().log().changeMembers(joiner.member(), null, PATIENCE))
                     .isInstanceOfSatisfying(
                             LogOperationException.class,
                             e -> assertThat(e.kind()).isEqualTo(Kind.ALREADY_A_MEMBER));
@@ -115,7 +111,9 @@ class MembershipTest {
 
     @Test
     void aReplica_holdsEverything_countsForNoMajority_andLeadsOnceItVotes() throws Exception {
-        try (var group = LocalGroup.started(root, 2, LocalGroup.Options::calm)) {
+        // The leader is to step down by itself, after this time without a majority.
+        var timeout = Duration.ofSeconds(5);
+        try (var group = LocalGroup.started(root, 2, options -> options.electionTimeout(timeout))) {
             var leader = group.awaitLeader();
             var voter = group.followersOf(leader).getFirst();
             leader.commit("x");
@@ -128,7 +126,7 @@ class MembershipTest {
             Await.until("caught up", () -> replica.machine().has("x"));
             assertThat(voters(leader)).hasSize(2);
             assertThat(leader.log().membership().replicas()).containsExactly(replica.member());
-            assertThat(replica.readIndex()).isInstanceOf(ReadIndex.Reach.class);
+            Await.until("a read index", () -> replica.readIndex() instanceof ReadIndex.Reach);
             assertThatThrownBy(() -> leader.log().transferLeadership(replica.id(), PATIENCE))
                     .hasMessageContaining("is no voter");
             replica.stop();
@@ -142,7 +140,7 @@ class MembershipTest {
             assertThat(replica.log().status().role()).isEqualTo(Role.FOLLOWER);
             voter.start();
 
-            Await.until("promoted", () -> isPromoted(group.awaitLeader(), replica));
+            Await.until("promoted", () -> isPromoted(group.elect(), replica));
 
             voter.stop();
             group.awaitLeader().log().transferLeadership(replica.id(), PATIENCE);
@@ -164,7 +162,7 @@ class MembershipTest {
 
     @Test
     void aReplicaThatIsRemoved_isTold() throws Exception {
-        try (var group = LocalGroup.started(root, 1)) {
+        try (var group = LocalGroup.started(root, 1, LocalGroup.Options::shortTimeout)) {
             var leader = group.awaitLeader();
             var replica = group.joiner();
             replica.start();
@@ -187,7 +185,7 @@ class MembershipTest {
                                 1,
                                 options -> {
                                     options.properties.put("raft.server.staging.timeout", "1s");
-                                    return options.calm();
+                                    return options;
                                 });
                 var writer = Executors.newSingleThreadExecutor()) {
             var leader = group.awaitLeader();
@@ -235,7 +233,7 @@ class MembershipTest {
                         1,
                         options -> {
                             options.properties.put("raft.server.staging.timeout", "1s");
-                            return options.machines(Unlucky::new);
+                            return options.shortTimeout().machines(Unlucky::new);
                         })) {
             var leader = group.awaitLeader();
             leader.commit("x");
@@ -304,7 +302,7 @@ class MembershipTest {
 
     @Test
     void besideASilentVoter_nobodyIsAddedToThree_butInItsPlace() throws Exception {
-        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             leader.commit("x");
             var silent = group.followersOf(leader).getFirst();
@@ -330,7 +328,7 @@ class MembershipTest {
 
     @Test
     void aLeaderWithoutRoomOnItsDisk_stays_whenTheOthersHaveNoneEither() throws Exception {
-        try (var group = LocalGroup.started(root, 2, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(root, 2)) {
             var leader = group.awaitLeader();
             var server = Objects.requireNonNull(leader.log().current());
             var all = new AllBut(leader.id());
@@ -348,7 +346,7 @@ class MembershipTest {
 
     @Test
     void theHeir_isWhoHasAppliedMost_andIsChosenBeforeWritersAreHeldBack() throws Exception {
-        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(root, 3)) {
             for (int round = 0; round < 2; round++) {
                 var leader = group.awaitLeader();
                 var server = Objects.requireNonNull(leader.log().current());
@@ -399,7 +397,9 @@ class MembershipTest {
 
     @Test
     void aReplacementThatWasHalfMade_isCompleted() throws Exception {
-        try (var group = LocalGroup.started(root, 3)) {
+        // Longer than the patience: a join in an idle group must not wait for an election timeout.
+        var timeout = Duration.ofSeconds(50);
+        try (var group = LocalGroup.started(root, 3, options -> options.electionTimeout(timeout))) {
             var leader = group.awaitLeader();
             var dead = group.followersOf(leader).getFirst();
             var fresh = group.joiner();
@@ -415,7 +415,7 @@ class MembershipTest {
 
     @Test
     void aRemovedMember_isTold_andStaysOut_andTheOthersGoOn() throws Exception {
-        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             var gone = group.followersOf(leader).getFirst();
             leader.commit("x");
@@ -428,7 +428,13 @@ class MembershipTest {
 
             assertThat(leader.log().gauges().keySet()).noneMatch(name -> name.contains(number));
             assertThat(voters(leader)).doesNotContain(gone.id()).hasSize(2);
-            Await.until("told", () -> gone.heard().isRemoved());
+            // A voter that is not sent its removal learns of it in its next election.
+            Await.until(
+                    "told",
+                    () -> {
+                        gone.campaign();
+                        return gone.heard().isRemoved();
+                    });
             assertThat(gone.heard().failure()).isEmpty();
             leader.commit("y");
             gone.stop();
@@ -438,7 +444,7 @@ class MembershipTest {
 
     @Test
     void aFormerLeader_stillReportsTheMembersCommitIndexes() throws Exception {
-        try (var group = LocalGroup.started(root, 2, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(root, 2)) {
             var first = group.awaitLeader();
             var second = group.followersOf(first).getFirst();
             first.commit("x");
@@ -453,7 +459,7 @@ class MembershipTest {
 
     @Test
     void aMemberThatHasMoved_isFoundAtItsNewAddress() throws Exception {
-        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             leader.commit("x");
             var mover = group.followersOf(leader).getFirst();
@@ -463,7 +469,9 @@ class MembershipTest {
             leader.log().changeMembers(mover.member(), mover.id(), PATIENCE);
             mover.start();
 
-            Await.until("the group works", () -> isCommitted(group, "y"));
+            // Members that learn the new address replace their appenders, which may lose a
+            // proposal.
+            group.commit("y");
             Await.until("it hears of it", () -> mover.machine().has("y"));
             for (var node : group.nodes()) {
                 Await.until("it knows the address", () -> knows(node, mover.member()));
@@ -481,8 +489,7 @@ class MembershipTest {
     /// leaves the first.
     @Test
     void aChangeOfAddressesThatBrokeOff_keepsNobodyFromLeading() throws Exception {
-        var timeout = Duration.ofSeconds(3);
-        try (var group = LocalGroup.started(root, 3, options -> options.electionTimeout(timeout))) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             leader.commit("x");
             var target = group.followersOf(leader).getFirst();
@@ -498,15 +505,6 @@ class MembershipTest {
         }
     }
 
-    /// Members that learn of the new address start their part of the log anew: what is proposed at
-    /// that moment may be lost, and is to be proposed again.
-    private static boolean isCommitted(LocalGroup group, String command) throws Exception {
-        var leader = group.awaitLeader();
-        var lost = leader.propose(command);
-        Await.until(command, () -> leader.machine().has(command) || lost.isDone());
-        return leader.machine().has(command);
-    }
-
     private static boolean knows(LocalGroup.Node node, Member member) {
         var voters = node.log().membership().voters();
         return voters.size() == 3 && voters.contains(member);
@@ -514,7 +512,7 @@ class MembershipTest {
 
     @Test
     void aLeaderThatIsToGo_handsOverFirst() throws Exception {
-        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             leader.commit("x");
 
@@ -532,9 +530,7 @@ class MembershipTest {
     /// Heartbeats come every 3 s.
     @Test
     void anIdleFollower_learnsOfACommitAtOnce() throws Exception {
-        try (var group =
-                LocalGroup.started(
-                        root, 3, options -> options.electionTimeout(Duration.ofSeconds(10)))) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             var follower = group.followersOf(leader).getFirst();
             var millis = new ArrayList<Long>();
@@ -552,7 +548,7 @@ class MembershipTest {
     /// As after a lost disk, or with a configuration that was copied from the leader's.
     @Test
     void aNewMember_atTheAddressOfAnother_isRefused_unlessItTakesItsPlace() throws Exception {
-        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             var there = leader.member();
             var fresh =

@@ -145,7 +145,7 @@ class MetadataCopyTest {
 
     @Test
     void aMemberWhoseFilesWereEmptiedByAFullDisk_comesBack() throws Exception {
-        try (var group = LocalGroup.started(directory, 3, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(directory, 3)) {
             var leader = group.awaitLeader();
             leader.commit("a");
             var follower = group.followersOf(leader).getFirst();

@@ -26,11 +26,12 @@ class SlowDiskTest {
                         3,
                         options -> {
                             options.properties.put("raft.server.rpc.request.timeout", "100ms");
-                            return options.electionTimeout(Duration.ofSeconds(2));
+                            // A heartbeat tells the commit index, after 0.3 of this time.
+                            return options.electionTimeout(Duration.ofSeconds(5));
                         });
         group.node(0).start();
         group.node(1).start();
-        var _ = group.awaitLeader();
+        group.elect();
         return disk.under(() -> {
             group.node(2).start();
             return group;

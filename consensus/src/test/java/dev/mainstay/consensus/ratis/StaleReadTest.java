@@ -139,9 +139,7 @@ class StaleReadTest {
         for (int trial = 0; trial < TRIALS_MAX && caught == 0; trial++) {
             try (var group =
                             LocalGroup.started(
-                                    root.resolve("" + trial),
-                                    3,
-                                    options -> options.electionTimeout(TIMEOUT));
+                                    root.resolve("" + trial), 3, StaleReadTest::campaigningSoon);
                     var threads = Executors.newScheduledThreadPool(4)) {
                 caught = cutTheLeaderOff(group, threads);
                 threads.shutdownNow();
@@ -150,10 +148,15 @@ class StaleReadTest {
         assertThat(caught).as("stale reads of the rounds that do not ask").isPositive();
     }
 
+    private static LocalGroup.Options campaigningSoon(LocalGroup.Options options) {
+        options.properties.put(LocalGroup.FIRST_ELECTION + "min", "100ms");
+        options.properties.put(LocalGroup.FIRST_ELECTION + "max", "1s");
+        return options.electionTimeout(TIMEOUT);
+    }
+
     private static long cutTheLeaderOff(LocalGroup group, ScheduledExecutorService threads)
             throws Exception {
-        var old = group.awaitLeader();
-        old.commit("v1");
+        var old = group.commit("v1");
         var restarting = group.followersOf(old).getFirst();
         var local = new ThisMember(old);
         try (var gullible = new ReadIndexRounds(local, new YesSayers(local), threads, TIMEOUT);

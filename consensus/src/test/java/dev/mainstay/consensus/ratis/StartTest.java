@@ -219,23 +219,21 @@ class StartTest {
     /// Then no member has a configuration yet, and none may format its log again.
     @Test
     void aGroupThatWasStoppedBeforeItsFirstElection_electsAfterwards() throws Exception {
-        try (var group = new LocalGroup(root, 3, options -> options)) {
+        try (var group = new LocalGroup(root, 3, LocalGroup.Options::shortTimeout)) {
             for (var node : group.nodes()) {
                 node.start();
                 node.stop();
             }
-            for (var node : group.nodes()) {
-                node.start();
-            }
+            group.startAll();
 
-            group.awaitLeader().commit("a");
+            group.commit("a");
         }
     }
 
     /// It stopped after it had applied older entries, and before the one that adds it.
     @Test
     void aMemberThatStoppedWhileItWasAdded_startsAgain() throws Exception {
-        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
+        try (var group = LocalGroup.started(root, 3)) {
             var leader = group.awaitLeader();
             leader.commit("a");
             var follower = group.followersOf(leader).getFirst();

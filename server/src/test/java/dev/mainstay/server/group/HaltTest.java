@@ -32,7 +32,8 @@ class HaltTest {
 
             var answer = clientOf(broken).send(command, Client.PATIENCE);
             Await.until("it has said why", () -> broken.lastWords().isPresent());
-            var next = members.awaitLeaderOtherThan(broken);
+            Await.until("it leads no longer", () -> !broken.log().status().isLeader());
+            var next = members.electOtherThan(broken);
 
             assertThat(clientOf(next).apply(command).isRepeated()).isTrue();
             assertThat(clientOf(next).get("key")).isEqualTo("after");

@@ -5,6 +5,7 @@ import static dev.mainstay.server.group.ThreeMembers.clientOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.consensus.Await;
+import dev.mainstay.consensus.ratis.LocalGroup;
 import dev.mainstay.server.gateway.Readiness;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ class InstallTest {
 
     private ThreeMembers start() throws Exception {
         return ThreeMembers.started(
-                root, LiveMember.Fittings.USUAL, options -> options.smallSegments().calm());
+                root, LiveMember.Fittings.USUAL, LocalGroup.Options::smallSegments);
     }
 
     /// The group goes on without `away`, and forgets the log that it would need.

@@ -108,7 +108,7 @@ class LeasesTest {
         var answer = await(clientOf(old).sendKeepAlive(lease, Duration.ofMillis(500)));
         assertThat(answer).isInstanceOf(Answer.NoLeader.class);
 
-        var next = members.awaitLeaderOtherThan(old);
+        var next = members.electOtherThan(old);
         assertThat(clientOf(next).keepAlive(lease)).isEqualTo(new Answer.Alive(3, 3));
         Await.until("the next leader ends it", () -> !isThere(next));
         assertThat(isThere(old)).isTrue();
@@ -168,6 +168,7 @@ class LeasesTest {
         members.isolate(old);
 
         var answer = clientOf(asked).sendKeepAlive(lease, Client.PATIENCE);
+        members.electOtherThan(old);
 
         assertThat(await(answer)).isEqualTo(new Answer.Alive(60, 60));
     }

@@ -35,7 +35,7 @@ class MembersTest {
 
     @Test
     void aMember_isAddedThroughAFollower_catchesUp_andServes() throws Exception {
-        try (var members = ThreeMembers.calm(root)) {
+        try (var members = ThreeMembers.started(root)) {
             var leader = members.awaitLeader();
             var follower = members.followersOf(leader).getFirst();
             clientOf(follower).put("key", "value");
@@ -54,7 +54,7 @@ class MembersTest {
 
     @Test
     void aDeadMember_isReplacedByOneCall() throws Exception {
-        try (var members = ThreeMembers.calm(root)) {
+        try (var members = ThreeMembers.started(root)) {
             var leader = members.awaitLeader();
             var dead = members.followersOf(leader).getFirst();
             var other = members.followersOf(leader).getLast();
@@ -74,13 +74,19 @@ class MembersTest {
 
     @Test
     void theLeader_isRemovedAtItsOwnRequest_afterItHasHandedOver() throws Exception {
-        try (var members = ThreeMembers.calm(root)) {
+        try (var members = ThreeMembers.started(root)) {
             var leader = members.awaitLeader();
             clientOf(leader).put("key", "value");
 
             leader.gateway().members().remove(leader.id().number(), PATIENCE);
 
-            Await.until("it is told", () -> leader.lastWords().isPresent());
+            // A voter that is not sent its removal learns of it in its next election.
+            Await.until(
+                    "it is told",
+                    () -> {
+                        members.node(leader).campaign();
+                        return leader.lastWords().isPresent();
+                    });
             assertThat(leader.lastWords().orElseThrow()).contains("no longer part of the group");
             var next = members.awaitLeaderOtherThan(leader);
             assertThat(voters(next)).hasSize(2).doesNotContain(leader.id());
@@ -90,7 +96,7 @@ class MembersTest {
 
     @Test
     void anAnnouncedMember_isListedWithoutAName_untilItHasJoined() throws Exception {
-        try (var members = ThreeMembers.calm(root)) {
+        try (var members = ThreeMembers.started(root)) {
             var leader = members.awaitLeader();
             var follower = members.followersOf(leader).getFirst();
             var joiner = members.join();
@@ -111,7 +117,7 @@ class MembersTest {
 
     @Test
     void aReplica_isAnnounced_joins_andGetsItsVote_throughAnyMember() throws Exception {
-        try (var members = ThreeMembers.calm(root)) {
+        try (var members = ThreeMembers.started(root)) {
             var leader = members.awaitLeader();
             var follower = members.followersOf(leader).getFirst();
             var joiner = members.join();
@@ -157,7 +163,7 @@ class MembersTest {
 
     @Test
     void anAnnouncedMember_canBeForgotten_throughAnyMember() throws Exception {
-        try (var members = ThreeMembers.calm(root)) {
+        try (var members = ThreeMembers.started(root)) {
             var leader = members.awaitLeader();
             var follower = members.followersOf(leader).getFirst();
             var announced = follower.gateway().members().announce(List.of("http://n9:1"), false);
@@ -180,7 +186,7 @@ class MembersTest {
     /// As often as an operator likes: the last time may have broken off half-way.
     @Test
     void anUpdateToTheAddressThatAMemberHas_changesNothing() throws Exception {
-        try (var members = ThreeMembers.calm(root)) {
+        try (var members = ThreeMembers.started(root)) {
             var leader = members.awaitLeader();
             var follower = members.followersOf(leader).getFirst();
             var before = leader.gateway().membership();
@@ -197,7 +203,7 @@ class MembersTest {
 
     @Test
     void aMemberWithNewAddresses_tellsTheOthers() throws Exception {
-        try (var members = ThreeMembers.calm(root)) {
+        try (var members = ThreeMembers.started(root)) {
             var leader = members.awaitLeader();
             var follower = members.followersOf(leader).getFirst();
             var now = follower.member();
@@ -217,7 +223,7 @@ class MembersTest {
 
     @Test
     void aMemberThatHasMoved_isFoundAtTheAddressThatAnotherOneWasTold() throws Exception {
-        try (var members = ThreeMembers.calm(root)) {
+        try (var members = ThreeMembers.started(root)) {
             var leader = members.awaitLeader();
             var mover = members.followersOf(leader).getFirst();
             var before = mover.member();

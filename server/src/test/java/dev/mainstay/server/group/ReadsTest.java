@@ -79,7 +79,7 @@ class ReadsTest {
         for (int i = 0; i < 20; i++) {
             reads.add(clientOf(old).sendStrict(MOMENT));
         }
-        var next = members.awaitLeaderOtherThan(old);
+        var next = members.electOtherThan(old);
         clientOf(next).put(key, "new");
         reads.add(clientOf(old).sendStrict(MOMENT));
 
@@ -117,7 +117,7 @@ class ReadsTest {
                 .isEqualTo(Readiness.READY);
 
         members.isolate(leader);
-        var next = members.awaitLeaderOtherThan(leader);
+        var next = members.electOtherThan(leader);
         clientOf(next).put(key, "new");
         long written = System.nanoTime();
         Await.until(

@@ -75,7 +75,7 @@ class SpaceTest {
                 ThreeMembers.started(
                         root,
                         LiveMember.Fittings.USUAL,
-                        options -> options.calm().freeBytes(free::get, 1_000))) {
+                        options -> options.freeBytes(free::get, 1_000))) {
             var leader = members.awaitLeader();
             var client = clientOf(leader);
             var gateway = leader.gateway();

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.ratis.LocalGroup;
 import dev.mainstay.server.cluster.DigestCheck;
 import dev.mainstay.server.cluster.EventLog;
 import dev.mainstay.server.cluster.LogStatistics;
@@ -76,11 +77,26 @@ class SqlReplicationTest {
     static void start() throws Exception {
         members = ThreeMembers.started(root);
         // One of them will hold something else than the others, and must not draw it from that.
+        awaitIds(members);
+    }
+
+    private static void awaitIds(ThreeMembers group) throws Exception {
         Await.until(
                 "all have the number that their ids begin with",
                 () ->
-                        members.running().stream()
+                        group.running().stream()
                                 .allMatch(member -> member.gateway().newId().isNodeGenerated()));
+    }
+
+    private static void awaitNewestFormat(ThreeMembers group, LiveMember leader) throws Exception {
+        Await.until(
+                "all can read what SQL writes",
+                () -> {
+                    for (var member : group.running()) {
+                        new FormatGate(member.gateway()).advance(_ -> Feature.NEWEST_FORMAT);
+                    }
+                    return new FormatGate(leader.gateway()).allows(Feature.SQL);
+                });
     }
 
     @AfterEach
@@ -251,7 +267,7 @@ class SqlReplicationTest {
     /// And nobody else has seen it. The old leader says so also if it had to start again.
     @Test
     void s2_whatIsLostWithALeader_isTheEndOfWhatItAcknowledged() throws Exception {
-        // On a busy machine the leader may step down before it has acknowledged anything.
+        // On a busy machine the leader may be replaced before it has acknowledged anything.
         var lost = List.<Long>of();
         for (int first = 100; first < 127 && lost.isEmpty(); first += 3) {
             members.settle();
@@ -268,15 +284,7 @@ class SqlReplicationTest {
         var others = members.followersOf(old);
         var files = root.resolve("promised" + first);
         var store = replica(old, new AsyncCommitTracker(old.gateway(), files), Client.PATIENCE);
-        Await.until(
-                "it leads, and all can read what SQL writes",
-                () -> {
-                    members.running()
-                            .forEach(member ->
-                                    new FormatGate(member.gateway())
-                                            .advance(_ -> Feature.NEWEST_FORMAT));
-                    return store.term() != 0 && new FormatGate(old.gateway()).allows(Feature.SQL);
-                });
+        awaitNewestFormat(members, old);
         var session = new SessionAsyncCommits();
         var acknowledged = new ArrayList<Long>();
         // What came before is through: only so many entries are under way at a time.
@@ -284,7 +292,8 @@ class SqlReplicationTest {
         members.isolate(old);
         var committing =
                 Thread.startVirtualThread(() -> commitAsync(store, session, first, acknowledged));
-        members.awaitLeaderOtherThan(old);
+        var _ = committing.join(Duration.ofSeconds(1));
+        members.electOtherThan(old);
         for (int number = 0; number < 3; number++) {
             assertThat(others.getFirst().store().record(row(first + number))).isNull();
         }
@@ -362,18 +371,9 @@ class SqlReplicationTest {
         var eventLog = new EventLog(heir.gateway(), () -> -1, () -> LeadershipOffer.NONE);
         var cluster = cluster(heir);
 
-        Await.until(
-                "it leads",
-                () -> {
-                    try {
-                        var leader = cluster.switchOver(cluster.self(), Client.PATIENCE);
-                        return cluster.self().equals(leader);
-                    } catch (SqlException e) {
-                        return false; // a busy machine: again
-                    }
-                });
+        assertThat(cluster.switchOver(cluster.self(), Client.PATIENCE)).isEqualTo(cluster.self());
 
-        assertThat(replica(heir, Client.PATIENCE).term()).isNotZero();
+        Await.until("SQL knows that it leads", () -> replica(heir, Client.PATIENCE).term() != 0);
         Await.until(
                 "the others have what it has",
                 () ->
@@ -515,51 +515,47 @@ class SqlReplicationTest {
 
     @Test
     void aLeaderThatIsCutOff_knowsNoOutcome_andRefusesStrictReadsAndWrites() throws Exception {
-        var unknown = new ArrayList<SqlException>();
-        // On a busy machine it may step down before the commit is in its log.
-        for (byte number = 10; unknown.isEmpty(); number++) {
-            members.settle();
-            var old = members.awaitLeader();
-            var store = replica(old, Duration.ofHours(1));
-            Await.until(
-                    "all can read what SQL writes",
-                    () -> {
-                        members.running()
-                                .forEach(member ->
-                                        new FormatGate(member.gateway())
-                                                .advance(_ -> Feature.NEWEST_FORMAT));
-                        return new FormatGate(old.gateway()).allows(Feature.SQL);
-                    });
-            var id = new TxnId(0, store.newId());
-            List<Write> writes = List.of(new Write.Put(Key.wrap(row(number)), new byte[] {1}));
-            var effects =
-                    new ReplicatedStore.Effects(
-                            id, 0, 0, writes, List.of(), List.of(), null, 200, null);
-            members.isolate(old);
-
-            var failure =
-                    catchThrowableOfType(SqlException.class, () -> store.commitForClient(effects));
-
-            // Their timeout is an hour.
-            assertFails(SqlState.CANNOT_CONNECT_NOW, () -> store.open(Recency.STRICT));
-            var later =
-                    new ReplicatedStore.Effects(
-                            new TxnId(0, store.newId()),
-                            0,
-                            0,
-                            writes,
-                            List.of(),
-                            List.of(),
-                            null,
-                            0,
-                            null);
-            assertFails(SqlState.CANNOT_CONNECT_NOW, () -> store.commit(later));
-            store.open().close();
-            if (failure.state() != SqlState.CANNOT_CONNECT_NOW) {
-                assertThat(failure.state()).isEqualTo(SqlState.TRANSACTION_RESOLUTION_UNKNOWN);
-                assertThat(failure.fields().detail()).contains(" " + id.low() + " ");
-                unknown.add(failure);
-            }
+        try (var group =
+                ThreeMembers.started(
+                        root.resolve("cut off"),
+                        LiveMember.Fittings.USUAL,
+                        LocalGroup.Options::shortTimeout)) {
+            awaitIds(group);
+            Await.until("a commit is in the log of a leader that is cut off", () -> cutOff(group));
         }
+    }
+
+    /// Returns false if a busy machine made the leader step down before the commit was in its log.
+    private static boolean cutOff(ThreeMembers group) throws Exception {
+        group.settle();
+        var old = group.awaitLeader();
+        var store = replica(old, Duration.ofHours(1));
+        awaitNewestFormat(group, old);
+        var id = new TxnId(0, store.newId());
+        var later = new TxnId(0, store.newId());
+        group.isolate(old);
+        if (!old.log().status().isLeader()) {
+            return false;
+        }
+
+        var failure =
+                catchThrowableOfType(SqlException.class, () -> store.commitForClient(put(id, 200)));
+
+        // Their timeout is an hour.
+        assertFails(SqlState.CANNOT_CONNECT_NOW, () -> store.open(Recency.STRICT));
+        assertFails(SqlState.CANNOT_CONNECT_NOW, () -> store.commit(put(later, 0)));
+        store.open().close();
+        if (failure.state() == SqlState.CANNOT_CONNECT_NOW) {
+            return false;
+        }
+        assertThat(failure.state()).isEqualTo(SqlState.TRANSACTION_RESOLUTION_UNKNOWN);
+        assertThat(failure.fields().detail()).contains(" " + id.low() + " ");
+        return true;
+    }
+
+    private static ReplicatedStore.Effects put(TxnId id, long timeoutMillis) {
+        List<Write> writes = List.of(new Write.Put(Key.wrap(row(10)), new byte[] {1}));
+        return new ReplicatedStore.Effects(
+                id, 0, 0, writes, List.of(), List.of(), null, timeoutMillis, null);
     }
 }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
@@ -46,17 +47,18 @@ final class ThreeMembers implements AutoCloseable {
         return started(root, LiveMember.Fittings.USUAL, options -> options);
     }
 
-    /// Starts a group for tests in which the leader must not change.
-    static ThreeMembers calm(Path root) throws Exception {
-        return started(root, LiveMember.Fittings.USUAL, LocalGroup.Options::calm);
-    }
-
     static ThreeMembers started(
             Path root, LiveMember.Fittings fittings, UnaryOperator<LocalGroup.Options> change)
             throws Exception {
         var members = new ThreeMembers(root, fittings, change);
-        for (var node : members.group.nodes()) {
-            node.start();
+        members.group.found();
+        // A connection to a member that had not started yet is tried again only after a while.
+        for (var member : members.running()) {
+            Await.until(
+                    "all members answer " + member.id(),
+                    () ->
+                            member.gateway().members().collectReports(Client.PATIENCE).stream()
+                                    .noneMatch(report -> report.role().equals("down")));
         }
         return members;
     }
@@ -96,11 +98,29 @@ final class ThreeMembers implements AutoCloseable {
     }
 
     LiveMember awaitLeader() throws Exception {
-        return at(group.awaitLeader());
+        return serving(group::awaitLeader);
     }
 
     LiveMember awaitLeaderOtherThan(LiveMember former) throws Exception {
-        return at(group.awaitLeaderOtherThan(node(former)));
+        return serving(() -> group.awaitLeaderOtherThan(node(former)));
+    }
+
+    /// See [LocalGroup#electOtherThan].
+    LiveMember electOtherThan(LiveMember former) throws Exception {
+        return serving(() -> group.electOtherThan(node(former)));
+    }
+
+    /// Returns the leader once its gateway, which hears of an election later than the log, leads
+    /// too.
+    private LiveMember serving(Callable<LocalGroup.Node> leader) throws Exception {
+        var found = new ArrayList<LiveMember>();
+        Await.until(
+                "the leader's gateway leads",
+                () -> {
+                    var member = at(leader.call());
+                    return member.gateway().leadingTerm() != 0 && found.add(member);
+                });
+        return found.getFirst();
     }
 
     /// Makes `target` the leader, and retries if a busy machine makes the transfer time out.
@@ -157,16 +177,13 @@ final class ThreeMembers implements AutoCloseable {
     /// that all members hold the same bytes.
     void settle() throws Exception {
         firewall().heal();
-        for (var node : group.nodes()) {
-            if (!node.isUp()) {
-                node.start();
-            }
-        }
+        group.startAll();
         Await.until("one leader", this::agreeOnALeader);
         checkSameBytes();
     }
 
-    private boolean agreeOnALeader() {
+    private boolean agreeOnALeader() throws Exception {
+        group.elect();
         return running().stream()
                                 .map(m -> m.log().status())
                                 .map(s -> s.term() + " " + s.leader())

@@ -74,7 +74,7 @@ class WritesTest {
         for (int i = 1; i <= 10; i++) {
             waiting.add(client.send(client.newPut(key, "" + i), Client.PATIENCE));
         }
-        members.awaitLeaderOtherThan(leader);
+        members.electOtherThan(leader);
 
         for (var outcome : waiting) {
             Client.revision(Client.applied(await(outcome)));
@@ -110,7 +110,8 @@ class WritesTest {
         var key = Client.newKey();
         var former = members.awaitLeader();
         members.isolate(former);
-        Await.until("it has stepped down", () -> !former.log().status().isLeader());
+        members.node(former).stepDown();
+        members.electOtherThan(former);
 
         var outcome =
                 await(
@@ -143,7 +144,7 @@ class WritesTest {
                 .isInstanceOfSatisfying(
                         Outcome.NotApplied.class,
                         n -> assertThat(n.why()).isInstanceOf(ProposalFailure.Unknown.class));
-        members.awaitLeaderOtherThan(leader);
+        members.electOtherThan(leader);
         members.firewall().heal();
         Client.revision(client.apply(command));
         assertThat(Objects.requireNonNull(client.version(key)).version()).isEqualTo(2);
@@ -212,17 +213,11 @@ class WritesTest {
     @Test
     void aFollower_forgetsTheLargeWritesThatItHasForwarded() throws Exception {
         var value = "v".repeat(1_000_000);
-        LiveMember follower;
-        long term;
-        do {
-            var leader = members.awaitLeader();
-            term = leader.log().status().term();
-            follower = members.followersOf(leader).getFirst();
-            for (int i = 0; i < 30; i++) {
-                clientOf(follower).put("large", value);
-            }
-            // A leader forwards nothing, and drops what it had forwarded.
-        } while (follower.log().status().term() != term);
+        var follower = members.followersOf(members.awaitLeader()).getFirst();
+
+        for (int i = 0; i < 30; i++) {
+            clientOf(follower).put("large", value);
+        }
 
         assertThat(follower.links().gauges().get("forwarded_bytes"))
                 .isBetween(1_000_000L, 10_000_000L);

@@ -189,10 +189,10 @@ final class EtcdFixture implements AutoCloseable {
 
     /// Waits until `condition` holds.
     static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("did not come true within 10 s");
+                throw new AssertionError("did not come true within 60 s");
             }
             Thread.onSpinWait();
         }

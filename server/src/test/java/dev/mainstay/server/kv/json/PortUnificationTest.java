@@ -18,17 +18,25 @@ class PortUnificationTest {
     private static final String GET = "GET /version HTTP/1.1\r\nHost: x\r\n\r\n";
     private static final String VERSION = "{\"etcdserver\":\"3.5.21\",\"etcdcluster\":\"3.5.0\"}";
 
-    private final JsonRig rig = new JsonRig(Duration.ofMillis(500));
+    private JsonRig rig = new JsonRig(Duration.ofMinutes(1));
 
     @AfterEach
     void close() throws InterruptedException {
         rig.close();
     }
 
+    /// Replaces the server by one that soon closes a connection that says nothing.
+    private void makeImpatient() throws InterruptedException {
+        rig.close();
+        rig = new JsonRig(Duration.ofMillis(500));
+    }
+
     /// Nothing, a part of either protocol's beginning: all wait in vain for the rest.
     @ParameterizedTest(name = "\"{0}\"")
     @ValueSource(strings = {"", "P", "PRI * HTTP/2.0\r\n", "POS", "GET"})
-    void aConnectionThatDoesNotSayWhatItIs_isClosed(String bytes) throws IOException {
+    void aConnectionThatDoesNotSayWhatItIs_isClosed(String bytes) throws Exception {
+        makeImpatient();
+
         assertThat(rig.exchange(bytes)).isEmpty();
     }
 
@@ -49,7 +57,9 @@ class PortUnificationTest {
     }
 
     @Test
-    void aConnectionThatHasSpoken_mayRest() throws IOException {
+    void aConnectionThatHasSpoken_mayRest() throws Exception {
+        makeImpatient();
+
         try (var wire = rig.connect();
                 var other = rig.connect()) {
             wire.sendRaw(GET);
@@ -105,7 +115,7 @@ class PortUnificationTest {
     void aServerThatStops_closesItsHttpConnections() throws IOException, InterruptedException {
         try (var idle = rig.connect();
                 var watch = rig.connect()) {
-            // Both speak at once: a first answer can take longer than the server waits for that.
+
             idle.sendRaw(GET);
             watch.send("POST /v3/watch", "{\"create_request\":{}}");
             idle.readUntil(VERSION);
