@@ -61,11 +61,16 @@ final class FakeCluster implements AutoCloseable {
         return Objects.requireNonNull(nodes.get(address));
     }
 
-    /// A client whose attempts last a tenth of its timeout of two seconds.
+    /// Returns a client that no pause of a busy machine makes give up a call or an attempt.
     Mainstay.Builder client() {
         return Mainstay.builder(A, B, C)
-                .timeout(Duration.ofSeconds(2))
-                .attemptTimeout(Duration.ofMillis(200));
+                .timeout(Duration.ofSeconds(30))
+                .attemptTimeout(Duration.ofSeconds(10));
+    }
+
+    /// Connects a client that soon leaves a node that hangs.
+    Database connectImpatient() {
+        return connect(client().preferred(A).attemptTimeout(Duration.ofMillis(200)));
     }
 
     Database connect() {

@@ -49,9 +49,8 @@ class LeasesTest {
     @Test
     void grantThatTookLong_isRenewedFirst() throws InterruptedException {
         cluster.eachNode(n -> n.plan(Fate.HANG, Fate.HANG));
-        var patient = database.withTimeout(Duration.ofSeconds(10));
-
-        try (var lease = patient.leases().grant(Duration.ofSeconds(1))) {
+        try (var impatient = cluster.connectImpatient();
+                var lease = impatient.leases().grant(Duration.ofSeconds(1))) {
             assertThat(renewals()).isPositive();
             assertThat(lease.isLost()).isFalse();
         }
@@ -68,12 +67,14 @@ class LeasesTest {
     @Test
     void grantThatComesTooLate_isRevoked() {
         cluster.eachNode(n -> n.plan(Fate.HANG));
-        var grant = database.leases().grantAsync(Duration.ofSeconds(10)).toCompletableFuture();
+        try (var impatient = cluster.connectImpatient()) {
+            var grant = impatient.leases().grantAsync(Duration.ofSeconds(10)).toCompletableFuture();
 
-        assertThat(grant.completeExceptionally(new TimeoutException())).isTrue();
+            assertThat(grant.completeExceptionally(new TimeoutException())).isTrue();
 
-        Await.until("it is revoked", () -> count(n -> n.revocations) > 0);
-        Await.until("it is gone", cluster.leases::isEmpty);
+            Await.until("it is revoked", () -> count(n -> n.revocations) > 0);
+            Await.until("it is gone", cluster.leases::isEmpty);
+        }
     }
 
     @Test
@@ -153,7 +154,7 @@ class LeasesTest {
         var first = database.lock("job", one, Duration.ofSeconds(1)).orElseThrow();
 
         assertThat(database.lock("job", two, Duration.ofMillis(50))).isEmpty();
-        var waiting = database.lockAsync("job", two, Duration.ofSeconds(5));
+        var waiting = database.lockAsync("job", two, Duration.ofSeconds(30));
         first.close();
         var second = CallFuture.await(waiting).orElseThrow();
 
@@ -167,7 +168,7 @@ class LeasesTest {
         var first = database.lock("job", shared, Duration.ofSeconds(1)).orElseThrow();
 
         assertThat(database.lock("job", shared, Duration.ofMillis(50))).isEmpty();
-        var waiting = database.lockAsync("job", shared, Duration.ofSeconds(5));
+        var waiting = database.lockAsync("job", shared, Duration.ofSeconds(30));
         first.close();
 
         assertThat(CallFuture.await(waiting).orElseThrow().token()).isGreaterThan(first.token());
@@ -186,21 +187,22 @@ class LeasesTest {
         assertThat(late.completeExceptionally(new TimeoutException())).isTrue();
         first.close();
 
-        assertThat(database.lock("job", three, Duration.ofSeconds(5))).isPresent();
+        assertThat(database.lock("job", three, Duration.ofSeconds(30))).isPresent();
     }
 
     @Test
     void lockWhoseAnswerWasLost_isTakenBack() throws InterruptedException {
         var one = database.leases().grant(Duration.ofSeconds(10));
         var two = database.leases().grant(Duration.ofSeconds(10));
-        var hurried = database.withTimeout(Duration.ofMillis(300));
         cluster.eachNode(n -> n.always(Fate.SERVE_AND_LOSE));
-        assertThatThrownBy(() -> hurried.lock("job", one, Duration.ofSeconds(1)))
-                .isInstanceOf(OutcomeUnknownException.class);
+        Deadlines.expire(
+                database,
+                OutcomeUnknownException.class,
+                hurried -> hurried.lock("job", one, Duration.ofSeconds(1)));
 
         cluster.eachNode(n -> n.always(Fate.SERVE));
 
-        assertThat(database.lock("job", two, Duration.ofSeconds(5))).isPresent();
+        assertThat(database.lock("job", two, Duration.ofSeconds(30))).isPresent();
     }
 
     /// Both have one key for one lease: what one of them takes back must not be the other's.
@@ -208,10 +210,11 @@ class LeasesTest {
     void lockWhoseAnswerWasLost_isNotTakenFromWhoSharesTheLease() throws InterruptedException {
         var shared = database.leases().grant(Duration.ofSeconds(10));
         var held = database.lock("job", shared, Duration.ofSeconds(1)).orElseThrow();
-        var hurried = database.withTimeout(Duration.ofMillis(300));
         cluster.eachNode(n -> n.always(Fate.SERVE_AND_LOSE));
-        assertThatThrownBy(() -> hurried.lock("job", shared, Duration.ofSeconds(1)))
-                .isInstanceOf(OutcomeUnknownException.class);
+        Deadlines.expire(
+                database,
+                OutcomeUnknownException.class,
+                hurried -> hurried.lock("job", shared, Duration.ofSeconds(1)));
 
         cluster.eachNode(n -> n.always(Fate.SERVE));
 
@@ -236,7 +239,7 @@ class LeasesTest {
 
         cluster.eachNode(n -> n.always(Fate.SERVE));
 
-        assertThat(database.lock("job", two, Duration.ofSeconds(5))).isPresent();
+        assertThat(database.lock("job", two, Duration.ofSeconds(30))).isPresent();
     }
 
     /// Somebody compacts between the look at the queue and the watch.

@@ -52,8 +52,7 @@ class ReadsTest {
         cluster.eachNode(n -> n.always(Fate.NO_LEADER));
 
         assertThat(database.get("k", ReadMode.local()).value()).contains(Bytes.of("v"));
-        assertThatThrownBy(() -> database.withTimeout(Duration.ofMillis(200)).get("k"))
-                .isInstanceOf(NoLeaderException.class);
+        Deadlines.expire(database, NoLeaderException.class, hurried -> hurried.get("k"));
     }
 
     @Test

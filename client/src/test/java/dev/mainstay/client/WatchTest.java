@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class WatchTest {
 
-    private static final Duration SOON = Duration.ofSeconds(5);
+    private static final Duration SOON = Duration.ofSeconds(30);
 
     private final FakeCluster cluster = new FakeCluster();
     private final Database database = cluster.connect();

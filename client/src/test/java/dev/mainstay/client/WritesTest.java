@@ -3,7 +3,6 @@ package dev.mainstay.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.mainstay.client.FakeNode.Fate;
 import dev.mainstay.client.internal.Threads;
@@ -59,7 +58,7 @@ class WritesTest {
     void leaderIsLearnt_alsoFromNodesThatTakeASecondToAnswer() throws InterruptedException {
         cluster.leader(FakeCluster.C);
         cluster.eachNode(n -> n.answerMembersAfter(Duration.ofMillis(1200)));
-        try (var other = cluster.connect()) {
+        try (var other = cluster.connectImpatient()) {
             Await.until("a write goes to the leader", () -> writtenAtC(other));
         }
     }
@@ -99,9 +98,9 @@ class WritesTest {
     void silentNode_isLeftForAnother() throws InterruptedException {
         cluster.node(FakeCluster.A).always(Fate.HANG);
 
-        var put = database.put("k", "v");
-
-        assertThat(put.node()).isNotEqualTo(FakeCluster.A);
+        try (var impatient = cluster.connectImpatient()) {
+            assertThat(impatient.put("k", "v").node()).isNotEqualTo(FakeCluster.A);
+        }
     }
 
     @Test
@@ -116,15 +115,12 @@ class WritesTest {
     void noLeader_forTheWholeDeadline_saysSo_andNothingWasSent() {
         cluster.leader("");
         cluster.eachNode(n -> n.always(Fate.NO_LEADER));
-        var hurried = database.withTimeout(Duration.ofMillis(300));
+        var failure =
+                Deadlines.expire(
+                        database, NoLeaderException.class, hurried -> hurried.put("k", "v"));
 
-        assertThatThrownBy(() -> hurried.put("k", "v"))
-                .isInstanceOfSatisfying(
-                        NoLeaderException.class,
-                        e -> {
-                            assertThat(e.isRetryable()).isTrue();
-                            assertThat(e.isMaybeCommitted()).isFalse();
-                        });
+        assertThat(failure.isRetryable()).isTrue();
+        assertThat(failure.isMaybeCommitted()).isFalse();
     }
 
     @Test
@@ -137,10 +133,9 @@ class WritesTest {
     @Test
     void unknownOutcome_carriesTheId_thatSettlesIt() throws InterruptedException {
         cluster.eachNode(n -> n.always(Fate.SERVE_AND_LOSE));
-        var hurried = database.withTimeout(Duration.ofMillis(300));
-
         var unknown =
-                catchThrowableOfType(OutcomeUnknownException.class, () -> hurried.put("k", "v"));
+                Deadlines.expire(
+                        database, OutcomeUnknownException.class, hurried -> hurried.put("k", "v"));
 
         assertThat(unknown.isMaybeCommitted()).isTrue();
         assertThat(database.outcome(unknown.id()))
@@ -155,8 +150,8 @@ class WritesTest {
         var sale = Transaction.of(Operation.put("k", "v")).withId(database.newTransactionId());
         var hurried = database.withTimeout(Duration.ofMillis(300));
         cluster.eachNode(n -> n.always(Fate.SERVE_AND_LOSE));
-        assertThatThrownBy(() -> hurried.transaction(sale))
-                .isInstanceOf(OutcomeUnknownException.class);
+        Deadlines.expire(
+                database, OutcomeUnknownException.class, client -> client.transaction(sale));
 
         cluster.eachNode(n -> n.always(Fate.NO_LEADER));
         assertThatThrownBy(() -> hurried.transaction(sale))
@@ -183,7 +178,7 @@ class WritesTest {
         var sale = Transaction.of(Operation.put("k", "v")).withId(database.newTransactionId());
         var hurried = database.withTimeout(Duration.ofMillis(100));
         cluster.eachNode(n -> n.always(Fate.NO_LEADER));
-        var first = database.transactionAsync(sale);
+        var first = database.withTimeout(Duration.ofSeconds(2)).transactionAsync(sale);
         assertThatThrownBy(() -> hurried.transaction(sale))
                 .isInstanceOf(OutcomeUnknownException.class);
         assertThatThrownBy(() -> CallFuture.await(first)).isInstanceOf(NoLeaderException.class);
@@ -281,11 +276,12 @@ class WritesTest {
 
     @Test
     void pinnedView_staysOnItsNode_andGivesUpWithIt() throws InterruptedException {
-        var pinned = database.pinned(FakeCluster.B).withTimeout(Duration.ofMillis(300));
+        var pinned = database.pinned(FakeCluster.B);
         assertThat(pinned.put("k", "v").node()).isEqualTo(FakeCluster.B);
         cluster.node(FakeCluster.B).stop();
 
-        assertThatThrownBy(() -> pinned.put("k", "w")).isInstanceOf(UnavailableException.class);
+        assertThatThrownBy(() -> pinned.withTimeout(Duration.ofMillis(300)).put("k", "w"))
+                .isInstanceOf(UnavailableException.class);
         assertThat(database.get("k").value()).contains(Bytes.of("v"));
     }
 
