@@ -20,6 +20,7 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.service.TableActivity.Event;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.session.Engine.StatementContext;
+import dev.mainstay.sql.table.ExpressionSampler;
 import dev.mainstay.sql.table.RowSampler;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.Database;
@@ -153,7 +154,8 @@ final class AnalyzeTables {
                                     table,
                                     before,
                                     work.env().statementMicros())
-                            : statistics(table);
+                            : statistics(table)
+                                    .with(expressions(database, transaction, table, before, false));
             editor.put(
                     database.store().allows(Feature.AUTO_ANALYZE)
                             ? statistics.after(
@@ -182,7 +184,22 @@ final class AnalyzeTables {
             CatalogView catalog,
             long now) {
         var layout = new TableLayout(table, oid -> Objects.requireNonNull(catalog.type(oid)));
-        return RowSampler.statistics(database.store(), transaction.snapshots().view(), layout, now);
+        var statistics =
+                RowSampler.statistics(
+                        database.store(), transaction.snapshots().view(), layout, now);
+        return statistics.with(expressions(database, transaction, table, catalog, true));
+    }
+
+    private static List<TableStatistics.OfIndex> expressions(
+            Database database,
+            Transaction transaction,
+            Relation table,
+            CatalogView catalog,
+            boolean isSampled) {
+        return database.store().allows(Feature.AUTO_ANALYZE)
+                ? new ExpressionSampler(database.store(), transaction, isSampled)
+                        .statistics(table, catalog)
+                : List.of();
     }
 
     static boolean isStored(Relation relation) {

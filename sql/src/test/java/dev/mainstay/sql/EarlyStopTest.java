@@ -14,7 +14,7 @@ import org.junit.jupiter.api.TestInstance;
 class EarlyStopTest {
     private static final int ROWS_READ_MAX = 150;
     private static final Pattern SCAN =
-            Pattern.compile("(?:Seq|Index) Scan.*actual rows=(\\d+) loops=(\\d+)");
+            Pattern.compile("(?:Seq|Index|Index Only) Scan.*actual rows=(\\d+) loops=(\\d+)");
 
     private final MemoryServer server = new MemoryServer();
     private final Server.Connection session = server.connect();
@@ -124,7 +124,7 @@ class EarlyStopTest {
 
     @Test
     void cursor_isPlannedForItsFirstRows() {
-        var query = "select * from counts order by author";
+        var query = "select author, max(title) from posts group by 1 order by 1";
         session.ask("set cursor_tuple_fraction = 0.01");
         assertThat(session.ask("explain " + query)).contains("HashAggregate");
         assertThat(session.ask("explain declare c cursor for " + query)).contains("GroupAggregate");
@@ -153,5 +153,35 @@ class EarlyStopTest {
     private String explainWithout(String method, String sql) {
         return session.ask(
                 "begin; set local enable_%s = off; explain %s; rollback".formatted(method, sql));
+    }
+
+    @Test
+    void anyComparison_getsAPlanThatStartsSoon() {
+        check("GroupAggregate", "select 1 < any (select n from counts)");
+    }
+
+    @Test
+    void lateralLookup_isAnOrdinaryJoin() {
+        check(
+                "posts_author_idx",
+                "select p.id from posts p left join lateral (select name from users where id ="
+                        + " p.author) u on true where u.name = 'u7'");
+    }
+
+    @Test
+    void joinOnTheNullableSide_isParameterizedAsAWhole() {
+        check(
+                "posts_author_idx",
+                "select x.* from users u left join (select author, coalesce(v.score, 0) from posts"
+                    + " p left join users v on v.id = p.id) x on x.author = u.id where u.id < 4");
+    }
+
+    @Test
+    void unusedGroupedView_isNotRead() {
+        assertThat(
+                        session.ask(
+                                "explain select u.id from users u left join counts c on c.author ="
+                                        + " u.id"))
+                .doesNotContain("posts");
     }
 }

@@ -32,7 +32,9 @@ create index on t (a, b desc); create index on t (at); create index on t (day);
 create index on t (f); create index on t (s); create index on t (loud(s));
 create index on t (gone); create index on t (ip); create index on t (kind);
 create index unfinished on t (b) where state <> 'done';
+create index on t ((b / 40));
 analyze t
+
 """);
     }
 
@@ -210,5 +212,71 @@ analyze t
         ask("reset plan_cache_mode");
         assertThat(generic).contains("Seq Scan");
         assertThat(custom).contains("(id < 5)");
+    }
+
+    @Test
+    void rows_areNotFetched_ifTheEntriesHoldAllNeededColumns() {
+        assertThat(plan("select id, b from t where a = 3")).contains("Index Only Scan");
+        assertThat(plan("select count(*) from t where f < 9")).contains("Index Only Scan");
+        assertThat(plan("select f from t where f < 9")).doesNotContain("Only");
+        assertThat(plan("select id from t where a = 3 for update")).doesNotContain("Only");
+    }
+
+    @Test
+    void entries_areFiltered_beforeTheirRowsAreFetched() {
+        assertThat(plan("select * from t where a < 3 and b <> 5 and 1 / b = 0"))
+                .contains("Index Filter: (b <> 5)", " Filter: ((1 / b) = 0)");
+    }
+
+    @Test
+    void secondIndex_savesMostFetches() {
+        var sql = "select * from t where a in (3, 4) and b / 40 in (7, 8)";
+        assertThat(ask("explain (analyze) " + sql)).contains("Bitmap Cond", "rows=4 loops=1");
+    }
+
+    @Test
+    void indexedExpressionsAndPatterns_haveStatistics() {
+        assertThat(plan("select * from t where loud(s) > 'S998' order by id limit 1"))
+                .contains("t_loud_idx");
+        assertThat(plan("select * from t where loud(s) like 'S1999%' order by id limit 1"))
+                .contains("t_loud_idx");
+        assertThat(plan("select * from t where s like 's%'")).contains("Seq Scan");
+        assertThat(ask("select n_distinct from pg_stats where tablename = 't_expr_idx'"))
+                .startsWith("51\n");
+    }
+
+    @Test
+    void enumLabelInAText_isEstimated() {
+        assertThat(
+                        ask(
+                                "explain select * from t where state in ('new'::text::state,"
+                                        + " 'open'::text::state)"))
+                .contains("rows=3 ");
+    }
+
+    @Test
+    void nextPage_boundsAnIndex_howeverItIsWritten() {
+        assertThat(plan("select * from t where (a, b) = (select 1, 41)"))
+                .contains("Index Cond: ((a = ");
+        assertThat(
+                        plan(
+                                "select * from t where day > '2000-01-01' or (day = '2000-01-01'"
+                                        + " and id > 5) order by day, id limit 1"))
+                .contains("Index Cond: (day >= ");
+    }
+
+    @Test
+    void repeatedLookups_areMemoized_unlessTheyAreVolatile() {
+        var sql = "select x.* from t, lateral (select sum(%s) from t u where u.a = t.a) x";
+        assertThat(ask("explain (analyze, timing off) " + sql.formatted("b")))
+                .contains("Memoize", "rows=50 loops=40");
+        assertThat(plan(sql.formatted("random()"))).doesNotContain("Memoize");
+    }
+
+    @Test
+    void userDefinedFunction_isTheLastCondition() {
+        ask("create function slow(int) returns bool language plpgsql as 'begin return true; end'");
+        assertThat(plan("select * from t where slow(b) and b + 1 = 2"))
+                .contains("= 2) AND slow(b)");
     }
 }

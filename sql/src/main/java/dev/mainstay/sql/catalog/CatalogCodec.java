@@ -63,7 +63,14 @@ public final class CatalogCodec {
                             .since(Feature.AUTO_ANALYZE)
                             .number(s.storage())
                             .number(s.autoAnalyzed())
-                            .number(s.autoCount());
+                            .number(s.autoCount())
+                            .list(
+                                    s.indexes(),
+                                    (sink, index) ->
+                                            sink.number(index.index())
+                                                    .list(
+                                                            index.expressions(),
+                                                            CatalogCodec::statistics));
             case Extension e ->
                     to.number(Extension.toStored(e.oid()))
                             .text(e.name())
@@ -118,7 +125,8 @@ public final class CatalogCodec {
                             from.list(CatalogCodec::statistics),
                             from.number(),
                             from.int64(),
-                            from.int64());
+                            from.int64(),
+                            from.list(CatalogCodec::indexStatistics));
             case CatalogPrefix.EXTENSION ->
                     new Extension(
                             Extension.fromStored(from.number()),
@@ -160,6 +168,10 @@ public final class CatalogCodec {
                 from.list(CatalogFieldReader::text),
                 from.list(source -> Double.parseDouble(source.text())),
                 from.list(CatalogFieldReader::text));
+    }
+
+    private static TableStatistics.OfIndex indexStatistics(CatalogFieldReader from) {
+        return new TableStatistics.OfIndex(from.number(), from.list(CatalogCodec::statistics));
     }
 
     private static void grant(CatalogFieldWriter to, Grants.Grant grant) {

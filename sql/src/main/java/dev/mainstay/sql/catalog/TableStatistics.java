@@ -18,11 +18,12 @@ public record TableStatistics(
         List<Column> columns,
         int storage,
         long autoAnalyzed,
-        long autoCount)
+        long autoCount,
+        List<OfIndex> indexes)
         implements CatalogObject {
 
     public TableStatistics(int relation, long rows, long analyzed, List<Column> columns) {
-        this(relation, rows, analyzed, columns, 0, 0, 0);
+        this(relation, rows, analyzed, columns, 0, 0, 0, List.of());
     }
 
     /// Returns these statistics as the successor of `before`, for the rows under a storage number.
@@ -37,8 +38,27 @@ public record TableStatistics(
                 columns,
                 number,
                 isAutomatic ? analyzed : last,
-                isAutomatic ? count + 1 : count);
+                isAutomatic ? count + 1 : count,
+                indexes);
     }
+
+    /// Returns the statistics of an index's expressions, possibly none.
+    public List<Column> expressions(int index) {
+        return indexes.stream()
+                .filter(one -> one.index() == index)
+                .findFirst()
+                .map(OfIndex::expressions)
+                .orElse(List.of());
+    }
+
+    public TableStatistics with(List<OfIndex> others) {
+        return new TableStatistics(
+                relation, rows, analyzed, columns, storage, autoAnalyzed, autoCount, others);
+    }
+
+    /// The statistics of an index's expressions, whose `attribute` is their position in the index,
+    /// from 1.
+    public record OfIndex(int index, List<Column> expressions) {}
 
     /// The statistics of a column, as in `pg_statistic`.
     ///

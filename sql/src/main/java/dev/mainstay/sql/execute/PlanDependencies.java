@@ -46,6 +46,14 @@ public final class PlanDependencies {
                 return true;
             }
         }
+        return haveWorkTablesChangedSince(clock);
+    }
+
+    public int[] parameters() {
+        return parameters.stream().mapToInt(Integer::intValue).toArray();
+    }
+
+    public boolean haveWorkTablesChangedSince(long clock) {
         for (int union : workTables) {
             if (execution.workTableStamp(union) > clock) {
                 return true;

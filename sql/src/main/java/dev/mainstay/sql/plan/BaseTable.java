@@ -18,6 +18,9 @@ final class BaseTable {
     /// The columns of this entry that the query needs.
     final List<Expr> columns;
 
+    /// The columns that are needed for more than `filters`.
+    List<Expr> outputs;
+
     /// Conditions on this table alone.
     final List<Clause> filters;
 
@@ -49,6 +52,7 @@ final class BaseTable {
         this.entry = entry;
         this.bit = level.bits(entry);
         this.columns = columns;
+        this.outputs = columns;
         this.filters = filters;
         this.relation = relation;
         this.subPlan = subPlan;

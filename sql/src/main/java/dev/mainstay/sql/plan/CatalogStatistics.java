@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.type.Formats;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +57,20 @@ public final class CatalogStatistics implements Statistics {
                 columns.set(column.attribute() - 1, read(column, type));
             }
         }
-        return new Table(stored.rows(), columns);
+        var expressions = new HashMap<IndexPart, Column>();
+        for (var index : table.indexes()) {
+            for (var found : stored.expressions(index.oid())) {
+                int position = found.attribute() - 1;
+                var column =
+                        position < index.parts().size()
+                                ? read(found, index.parts().get(position).type())
+                                : null;
+                if (column != null) {
+                    expressions.put(new IndexPart(index.oid(), position), column);
+                }
+            }
+        }
+        return new Table(stored.rows(), columns, expressions);
     }
 
     private @Nullable Column read(TableStatistics.Column column, int type) {

@@ -4,8 +4,10 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Zone;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,8 @@ final class ColumnEstimates {
 
     /// A column is skewed if its most common value is this many times as frequent as the average.
     private static final double SKEW = 10;
+
+    private static final int SIGNIFICANT_CHARACTERS = 7;
 
     private final QueryLevel level;
 
@@ -57,7 +61,9 @@ final class ColumnEstimates {
 
     private Statistics.@Nullable Column column(Expr expression) {
         if (!(inner(expression) instanceof Expr.Var column)) {
-            return null;
+            return level.expressionStatistics.isEmpty()
+                    ? null
+                    : level.expressionStatistics.get(inner(expression));
         }
         var relation = relation(column);
         var known =
@@ -65,22 +71,43 @@ final class ColumnEstimates {
         return known == null ? null : known.column(column.attribute());
     }
 
+    boolean hasStatistics(Expr expression) {
+        return column(expression) != null;
+    }
+
     private static Expr inner(Expr expression) {
         return Simplifier.withoutRelabel(expression);
     }
 
-    /// Assumes that an index's expression has as many values as the columns that it is computed
-    /// from.
+    /// Learns the statistics of an index's expressions. An expression without any is assumed to
+    /// have as many values as the columns that it is computed from.
     void noteIndex(IndexExpressions index) {
-        for (var key : index.expressions()) {
-            if (!(inner(key) instanceof Expr.Var) && key.type() != Oids.BOOL) {
+        for (int i = 0; i < index.expressions().size(); i++) {
+            var key = inner(index.expressions().get(i));
+            if (key instanceof Expr.Var) {
+                continue;
+            }
+            double rows = rows(index.relation());
+            var table = level.planning.context.statistics().table(index.relation().oid());
+            var known =
+                    table == null
+                            ? null
+                            : table.expressions()
+                                    .get(new Statistics.IndexPart(index.index().oid(), i));
+            if (known != null) {
+                level.expressionStatistics.put(key, known);
+            }
+            if (known != null && known.distinct() != 0) {
+                indexed.put(key, distinct(known, rows));
+            } else if (key.type() != Oids.BOOL) {
                 boolean isUnique = index.index().isUnique() && index.expressions().size() == 1;
-                indexed.merge(
-                        inner(key),
-                        isUnique ? rows(index.relation()) : mostDistinct(key),
-                        Math::max);
+                indexed.merge(key, isUnique ? rows : mostDistinct(key), Math::max);
             }
         }
+    }
+
+    private static double distinct(Statistics.Column known, double rows) {
+        return Math.max(1, known.distinct() > 0 ? known.distinct() : -known.distinct() * rows);
     }
 
     private double mostDistinct(Expr expression) {
@@ -154,7 +181,7 @@ final class ColumnEstimates {
         double rows = rows(relation);
         var known = column(column);
         if (known != null && known.distinct() != 0) {
-            return Math.max(1, known.distinct() > 0 ? known.distinct() : -known.distinct() * rows);
+            return distinct(known, rows);
         }
         if (isUnique(relation, column.attribute())) {
             return rows;
@@ -250,12 +277,36 @@ final class ColumnEstimates {
                 / (bounds.size() - 1);
     }
 
+    /// Returns the value's position between two bounds of a histogram, from 0 to 1.
     private static double within(Object from, Object to, @Nullable Object value) {
-        if (from instanceof Number a && to instanceof Number b && value instanceof Number v) {
-            double width = b.doubleValue() - a.doubleValue();
-            return width <= 0 ? 0.5 : Math.clamp((v.doubleValue() - a.doubleValue()) / width, 0, 1);
-        }
-        return 0.5;
+        int shared =
+                from instanceof String a && to instanceof String b
+                        ? Math.max(0, Arrays.mismatch(a.toCharArray(), b.toCharArray()))
+                        : 0;
+        double low = scalar(from, shared);
+        double part = (scalar(value, shared) - low) / (scalar(to, shared) - low);
+        return Double.isFinite(part) ? Math.clamp(part, 0, 1) : 0.5;
+    }
+
+    /// Maps a value to a number in the same order, like PostgreSQL's `convert_to_scalar`. Returns
+    /// NaN for other types than numbers and texts.
+    ///
+    /// @param skipped how many leading characters of a text do not count
+    private static double scalar(@Nullable Object value, int skipped) {
+        return switch (value) {
+            case Number number -> number.doubleValue();
+            case Numeric number when number.isFinite() -> number.toBigDecimal().doubleValue();
+            case String text -> {
+                double sum = 0;
+                for (int i = Math.min(text.length(), skipped + SIGNIFICANT_CHARACTERS) - 1;
+                        i >= skipped;
+                        i--) {
+                    sum = (sum + Math.min(text.charAt(i), 127)) / 128;
+                }
+                yield sum;
+            }
+            case null, default -> Double.NaN;
+        };
     }
 
     /// Values of different Java classes (an int4 beside an int8) are compared as numbers.

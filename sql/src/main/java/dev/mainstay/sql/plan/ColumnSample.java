@@ -3,6 +3,7 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -104,6 +105,9 @@ final class ColumnSample {
 
     private boolean isOrdered() {
         return OperatorFamilies.family(0, type.oid()) != 0
+                // These two use the operators of `text` and `inet`.
+                || type.oid() == Oids.VARCHAR
+                || type.oid() == Oids.CIDR
                 || type.kind() == TypeKind.ENUM
                 || type.kind() == TypeKind.DOMAIN;
     }

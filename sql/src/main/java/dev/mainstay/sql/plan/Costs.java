@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -61,15 +62,23 @@ final class Costs {
         return sum[0];
     }
 
+    /// Returns whether the node itself runs a subquery or a user-defined function.
+    static boolean isExpensive(Expr node) {
+        return node instanceof Expr.SubPlan
+                || (node instanceof Expr.FunctionCall call
+                        && BuiltInProcedures.of(call.function()) == null);
+    }
+
     private static void add(Expr expression, double[] sum) {
         switch (expression) {
+            case Expr _ when isExpensive(expression) -> sum[0] += 100 * OPERATOR;
             case Expr.FunctionCall _,
                     Expr.OperatorCall _,
                     Expr.CoerceViaText _,
                     Expr.RowCompare _ ->
                     sum[0] += OPERATOR;
             case Expr.ScalarArrayCall _ -> sum[0] += 5 * OPERATOR;
-            case Expr.SubPlan _ -> sum[0] += 100 * OPERATOR;
+
             default -> {}
         }
         ExprTree.each(expression, child -> add(child, sum));

@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.plan.tree.EntryUse;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.Recheck;
@@ -240,6 +241,7 @@ final class FastPath {
                 List.of(),
                 false,
                 true,
+                EntryUse.NONE,
                 filter,
                 ONE);
     }

@@ -8,9 +8,11 @@ import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,9 @@ final class FromPlanner {
     private List<Integer> locked = List.of();
     private @Nullable RecheckPlanner recheck;
     private final Map<Integer, TreeMap<Integer, Expr>> used = new HashMap<>();
+
+    /// The used columns that something needs besides a condition on their own table.
+    private final Set<Expr> outputs = new HashSet<>();
 
     FromPlanner(QueryLevel level) {
         this.level = level;
@@ -126,7 +131,7 @@ final class FromPlanner {
             case JoinTree.Leaf _ -> {}
             case JoinTree.Inner inner -> {
                 inner.items().forEach(this::use);
-                JoinTree.parts(inner.conditions()).forEach(this::use);
+                JoinTree.parts(inner.conditions()).forEach(this::useInCondition);
             }
             case JoinTree.Outer outer -> {
                 use(outer.left());
@@ -137,11 +142,32 @@ final class FromPlanner {
     }
 
     private void use(Expr expression) {
+        use(expression, true);
+    }
+
+    private void useInCondition(Expr condition) {
+        use(condition, !TableSets.isSingle(level.bits(condition)));
+    }
+
+    private void use(Expr expression, boolean isOutput) {
         if (expression instanceof Expr.Var column) {
             used.computeIfAbsent(column.entry(), _ -> new TreeMap<>(ATTRIBUTES))
                     .put(column.attribute(), column);
+            if (isOutput) {
+                outputs.add(column);
+            }
         } else {
-            ExprTree.each(expression, this::use);
+            ExprTree.each(expression, child -> use(child, isOutput));
+        }
+    }
+
+    /// Marks the columns as outputs that a join reads although the query only filters by them.
+    private void useInJoins(JoinGraph graph) {
+        graph.joinClauses().forEach(clause -> use(clause.expression));
+        for (var known : graph.classes.all()) {
+            if (known.constant() == null) {
+                known.members.forEach(member -> use(member.expression()));
+            }
         }
     }
 
@@ -167,6 +193,7 @@ final class FromPlanner {
 
     private List<PlanDraft> joined(JoinGraph graph, JoinTree tree, UsefulOrders.Wanted wanted) {
         level.orders.equate(graph.classes);
+        useInJoins(graph);
         var useful = new UsefulOrders(graph, wanted);
         var selectivity = new Selectivity(new ColumnEstimates(level));
         var finder = new TablePaths(graph, selectivity, useful);
@@ -185,6 +212,10 @@ final class FromPlanner {
                                 stored,
                                 null,
                                 List.of());
+                // A recheck evaluates the filters of all tables again.
+                if (recheck == null) {
+                    table.outputs = table.columns.stream().filter(outputs::contains).toList();
+                }
                 finder.find(table, stored);
                 tables.add(new JoinRelation(table.bit, table.rows));
                 tables.getLast().paths.addAll(table.paths);

@@ -198,7 +198,7 @@ final class GroupingPlanner {
                                 isSorted || keys.isEmpty());
         var plan =
                 new Plan.Aggregate(
-                        keys.isEmpty() ? indexOnly(ready.plan(), aggregates) : ready.plan(),
+                        ready.plan(),
                         resolver.all(keys),
                         equalities,
                         sets(),
@@ -206,26 +206,6 @@ final class GroupingPlanner {
                         isSorted,
                         cost);
         return new PlanDraft(plan, new RowLayout(all), List.of());
-    }
-
-    /// Drops the columns of an index scan whose rows are only counted, so that it fetches no rows.
-    private static Plan indexOnly(Plan input, List<Expr.AggregateCall> aggregates) {
-        if (!(input instanceof Plan.IndexScan scan)
-                || scan.filter() != null
-                || !aggregates.stream().allMatch(call -> call.isStar() && call.filter() == null)) {
-            return input;
-        }
-        return new Plan.IndexScan(
-                scan.table(),
-                scan.alias(),
-                scan.index(),
-                new int[0],
-                scan.keys(),
-                scan.range(),
-                scan.isBackward(),
-                scan.isUniqueMatch(),
-                null,
-                scan.cost());
     }
 
     private Costs costs() {

@@ -119,7 +119,8 @@ final class IndexMatcher {
                 isOutdated ? List.of() : List.copyOf(exact),
                 List.copyOf(bounding),
                 false,
-                isUnique);
+                isUnique,
+                IndexUse.Entries.UNUSED);
     }
 
     private void collect(Clause clause, int position, List<Match> to) {

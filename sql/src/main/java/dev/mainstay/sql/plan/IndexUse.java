@@ -2,8 +2,10 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.plan.tree.IndexCondition;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The bounds of a [Plan.IndexScan] as expressions of the query. PostgreSQL's counterpart is the
 /// `indexclauses` of an `IndexPath`.
@@ -19,7 +21,21 @@ record IndexUse(
         List<Clause> exact,
         List<Clause> bounding,
         boolean isBackward,
-        boolean isUnique) {
+        boolean isUnique,
+        Entries entries) {
+
+    /// The parts of an [dev.mainstay.sql.plan.tree.EntryUse].
+    record Entries(boolean isIndexOnly, List<Clause> filters, @Nullable Bitmap bitmap) {
+        static final Entries UNUSED = new Entries(false, List.of(), null);
+    }
+
+    record Bitmap(IndexUse use, Plan.Cost cost) {}
+
+    IndexUse with(Entries used) {
+        return new IndexUse(
+                index, predicate, keys, range, exact, bounding, isBackward, isUnique, used);
+    }
+
     boolean isBounded() {
         return !keys.isEmpty() || !range.isEmpty();
     }
@@ -51,6 +67,7 @@ record IndexUse(
     }
 
     IndexUse backward() {
-        return new IndexUse(index, predicate, keys, range, exact, bounding, !isBackward, isUnique);
+        return new IndexUse(
+                index, predicate, keys, range, exact, bounding, !isBackward, isUnique, entries);
     }
 }

@@ -5,6 +5,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 
 /// Creates the paths that join two relations: nested loops, merge joins, and hash joins with either
@@ -24,6 +25,7 @@ final class JoinPaths {
     private final Selectivity selectivity;
     private final Costs costs;
     private final UsefulOrders useful;
+    private final LoopCaching caching;
 
     JoinPaths(JoinGraph graph, JoinRules rules, Selectivity selectivity, UsefulOrders useful) {
         this.graph = graph;
@@ -31,6 +33,7 @@ final class JoinPaths {
         this.selectivity = selectivity;
         this.costs = graph.level.planning.costs;
         this.useful = useful;
+        this.caching = new LoopCaching(graph.level);
     }
 
     /// One join, independent of the paths of its sides.
@@ -285,29 +288,28 @@ final class JoinPaths {
         var on = right.applied().isEmpty() ? task.on() : unenforced(task.on(), left, right);
         double condition =
                 on.size() == task.on().size() ? task.onCost() : Costs.of(BaseTable.expressions(on));
+        boolean endsEarly =
+                task.kind() == Query.JoinKind.SEMI || task.kind() == Query.JoinKind.ANTI;
+        boolean isLookup = TableSets.overlap(right.requiredOuter(), left.tables());
+        // Only the rows of a run that was read to its end can be memoized.
         var inner =
-                TableSets.overlap(right.requiredOuter(), left.tables())
-                        ? right
-                        : materialized(left, right);
+                !isLookup
+                        ? LoopCaching.materialized(left, right)
+                        : endsEarly ? right : caching.memoized(left, right);
+        boolean isStored = !isLookup && inner instanceof Path.Materialized;
         double outerRows = Math.max(1, left.cost().rows());
-        double again =
-                inner instanceof Path.Materialized
-                        ? inner.cost().rows() * Costs.OPERATOR
-                        : inner.cost().total();
+        double again = isStored ? inner.cost().rows() * Costs.OPERATOR : inner.cost().total();
         double innerRows = Math.max(1, inner.cost().rows());
-        if (task.keys() > 0
-                && !isSingle(left)
-                && !TableSets.overlap(right.requiredOuter(), left.tables())) {
+        if (task.keys() > 0 && !LoopCaching.isSingle(left) && !isLookup) {
             // A hash table costs little more, and does not suffer if there are more rows.
             outerRows = Math.max(LOOP_ROWS_MIN, outerRows);
             innerRows = Math.max(LOOP_ROWS_MIN, innerRows);
         }
         double pairs = outerRows * innerRows;
-        boolean endsEarly =
-                task.kind() == Query.JoinKind.SEMI || task.kind() == Query.JoinKind.ANTI;
+
         // Without a condition left to check, the first right row decides.
         double scannedFraction = !endsEarly ? 1 : on.isEmpty() ? Math.min(0.5, 1 / innerRows) : 0.5;
-        double restart = inner instanceof Path.Materialized ? 0 : inner.cost().startup();
+        double restart = isStored ? 0 : inner.cost().startup();
         double total =
                 left.cost().total()
                         + Costs.fraction(inner.cost(), scannedFraction)
@@ -316,7 +318,7 @@ final class JoinPaths {
                         + costs.penalty("enable_nestloop");
         // A full join ends with its unmatched right rows, whose left columns are NULL.
         var order = isFull ? List.<Path.Order>of() : left.order();
-        double startup = left.cost().startup() + inner.cost().startup();
+        double startup = left.cost().startup() + right.cost().startup();
         join(task, left, inner, false, List.of(), on, requiredOuter, startup, total, order);
     }
 
@@ -341,28 +343,6 @@ final class JoinPaths {
         return open;
     }
 
-    /// Returns whether the path produces at most one row.
-    private static boolean isSingle(Path path) {
-        return path instanceof Path.Scan scan && scan.use() != null && scan.use().isUnique();
-    }
-
-    /// Materializes the right side unless rescanning it is cheap or happens at most once. The left
-    /// side may well have more rows than estimated.
-    private static Path materialized(Path left, Path right) {
-        boolean isCheap =
-                right instanceof Path.Scan scan
-                        && scan.table().subPlan != null
-                        && (scan.table().subPlan.plan() instanceof Plan.CteScan
-                                || scan.table().subPlan.plan() instanceof Plan.ValuesScan);
-        if (isSingle(left) || isCheap) {
-            return right;
-        }
-        var cost = right.cost();
-        double total = cost.total() + 2 * Costs.OPERATOR * cost.rows();
-        return new Path.Materialized(
-                right, new Plan.Cost(cost.startup(), total, cost.rows(), cost.width()));
-    }
-
     private void hash(Task task, Path left, Path right) {
         long requiredOuter = left.requiredOuter() | right.requiredOuter();
         int keys = task.keys();
@@ -378,7 +358,7 @@ final class JoinPaths {
                         + left.cost().total()
                         - left.cost().startup()
                         + left.cost().rows() * Costs.OPERATOR * keys
-                        + task.result().rows * (Costs.TUPLE + task.restCost())
+                        + rows(task, left, right, requiredOuter) * (Costs.TUPLE + task.restCost())
                         + costs.penalty("enable_hashjoin");
         join(
                 task,
@@ -391,6 +371,28 @@ final class JoinPaths {
                 startup,
                 total,
                 List.of());
+    }
+
+    /// Estimates the rows of one run of a join, which are fewer if the join is parameterized.
+    private double rows(Task task, Path left, Path right, long requiredOuter) {
+        if (requiredOuter == 0) {
+            return task.result().rows;
+        }
+        var conditions = new ArrayList<Expr>();
+        var classes = new HashSet<EquivalenceClass>();
+        // A condition on the nullable side of a left join removes no row of the join.
+        for (var side :
+                task.kind() == Query.JoinKind.INNER
+                        ? List.of(left, right)
+                        : List.of(task.kind() == Query.JoinKind.RIGHT ? right : left)) {
+            for (var clause : side.applied()) {
+                if (TableSets.overlap(clause.referenced, requiredOuter)
+                        && (clause.source == null || classes.add(clause.source))) {
+                    conditions.add(clause.expression);
+                }
+            }
+        }
+        return Math.max(1, task.result().rows * selectivity.of(conditions));
     }
 
     static boolean isHashable(Clause clause, long left, long right) {
@@ -427,7 +429,7 @@ final class JoinPaths {
                 new Plan.Cost(
                         startup,
                         total,
-                        task.result().rows,
+                        rows(task, left, right, requiredOuter),
                         left.cost().width() + right.cost().width());
         PathPruning.add(
                 task.result().paths,

@@ -55,10 +55,11 @@ final class JoinRemoval {
     }
 
     private boolean isUnique(int entry, List<Expr> conditions) {
-        if (!(level.member(entry).entry() instanceof RangeEntry.Table source)) {
-            return false;
-        }
-        var relation = level.planning.relation(source.relation());
+        var source = level.member(entry).entry();
+        var relation =
+                source instanceof RangeEntry.Table stored
+                        ? level.planning.relation(stored.relation())
+                        : null;
         var table = new BaseTable(level, entry, List.of(), List.of(), relation, null, List.of());
         var compared = new ArrayList<Expr>();
         for (var condition : conditions) {
@@ -82,6 +83,9 @@ final class JoinRemoval {
                 compared.add(clause.operand(1));
             }
         }
-        return Uniqueness.isUnique(table, compared);
+        return source instanceof RangeEntry.Subquery subquery
+                ? !TableReferences.of(subquery.query(), level.member(entry).scope()).isVolatile()
+                        && Uniqueness.isUnique(table, subquery.query(), compared)
+                : Uniqueness.isUnique(table, compared);
     }
 }

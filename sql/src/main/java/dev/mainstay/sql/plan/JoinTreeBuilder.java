@@ -74,7 +74,9 @@ final class JoinTreeBuilder {
             enclosing = new Enclosing(join, scope);
         }
         var left = item(join.left(), scope, isNullable || nullsLeft);
-        var right = item(join.right(), scope, isNullable || nullsRight);
+        var conditions = new ArrayList<JoinTree.Condition>();
+        var lookup = kind == Query.JoinKind.LEFT ? lateralLookup(join, scope, conditions) : null;
+        var right = lookup != null ? lookup : item(join.right(), scope, isNullable || nullsRight);
         outerJoins = around;
         enclosing = enclosed;
         var condition = join.condition();
@@ -85,13 +87,42 @@ final class JoinTreeBuilder {
                     : new SemiJoinConversion(level, this)
                             .attach(both, scope, condition, isNullable);
         }
-        var conditions =
-                condition == null
-                        ? List.<JoinTree.Condition>of()
-                        : List.of(new JoinTree.Condition(scope, condition));
+        if (condition != null) {
+            conditions.add(new JoinTree.Condition(scope, condition));
+        }
         return kind == Query.JoinKind.RIGHT
                 ? new JoinTree.Outer(Query.JoinKind.LEFT, right, left, conditions, false)
                 : new JoinTree.Outer(kind, left, right, conditions, false);
+    }
+
+    /// Merges the right side of `a LEFT JOIN LATERAL (SELECT … FROM b WHERE b.x = a.x)`, whose
+    /// WHERE becomes a condition of the join. Returns null if the right side has another form.
+    private @Nullable JoinTree lateralLookup(
+            Query.FromItem.Join join, NameScope scope, List<JoinTree.Condition> conditions) {
+        if (!(join.right() instanceof Query.FromItem.Entry item)) {
+            return null;
+        }
+        int entry = item.entry() + scope.offset;
+        if (!(level.member(entry).entry() instanceof RangeEntry.Subquery source)
+                || !source.isLateral()) {
+            return null;
+        }
+        var query = source.query();
+        var where = query.where;
+        if (where == null
+                || query.hasSubLinks
+                || !canMerge(query, false, true)
+                || level.planning.expansion.isTooLarge(query, scope)
+                || LateralChecks.referencesOutside(query, join)
+                || LateralChecks.referencesBesidesWhere(query)
+                || TableReferences.of(query, scope).isVolatile()) {
+            return null;
+        }
+        var inner = level.merge(query, scope);
+        var tree = items(inner, true);
+        level.setMerged(entry, inner, tree, true);
+        conditions.add(new JoinTree.Condition(inner, where));
+        return tree;
     }
 
     JoinTree entry(int entry, boolean isNullable) {

@@ -27,6 +27,15 @@ final class LateralChecks {
         return hasOuterJoin(lateral) && references(from, _ -> true);
     }
 
+    /// Returns whether the query references the enclosing query from FROM or its select list.
+    static boolean referencesBesidesWhere(Query lateral) {
+        var rest = new Query();
+        rest.range.addAll(lateral.range);
+        rest.from = lateral.from;
+        rest.targets.addAll(lateral.targets);
+        return references(rest, _ -> true);
+    }
+
     /// Returns whether the query references one of these entries of the enclosing query.
     private static boolean references(Query lateral, IntPredicate entries) {
         boolean[] isNamed = {false};

@@ -189,7 +189,7 @@ public final class LikePrefix {
         return null;
     }
 
-    static Expr text(String value) {
+    static Expr.Const text(String value) {
         return new Expr.Const(Oids.TEXT, -1, value, 0);
     }
 }

@@ -1,14 +1,20 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OperatorForm;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Factors out what all branches of an OR have in common: `(a AND b) OR (a AND c)` becomes `a AND
 /// (b OR c)`, and `a` may then use an index. PostgreSQL's counterpart is `find_duplicate_ors`.
 final class OrFactoring {
+
+    private static final int PAGING_BRANCHES_MAX = 8;
 
     private OrFactoring() {}
 
@@ -28,7 +34,9 @@ final class OrFactoring {
         for (var branch : branches) {
             shared.retainAll(new HashSet<>(Simplifier.conjuncts(branch)));
             if (shared.isEmpty()) {
-                return Simplifier.disjunction(branches);
+                var either = Simplifier.disjunction(branches);
+                var bound = sharedBound(branches);
+                return bound == null ? either : Simplifier.conjunction(List.of(bound, either));
             }
         }
         var rest = new ArrayList<Expr>(branches.size());
@@ -40,5 +48,60 @@ final class OrFactoring {
         var all = new ArrayList<>(shared);
         all.add(Simplifier.disjunction(rest));
         return Simplifier.conjunction(all);
+    }
+
+    /// Returns the `a >= 1` that follows from `a > 1 OR (a = 1 AND b > 2)`, which is how many
+    /// programs ask for the next page. Returns null for other branches.
+    private static @Nullable Expr sharedBound(List<Expr> branches) {
+        for (var branch : branches.size() <= PAGING_BRANCHES_MAX ? branches : List.<Expr>of()) {
+            if (branch instanceof Expr.OperatorCall strict
+                    && strict.kind() == OperatorForm.PLAIN
+                    && strict.arguments().size() == 2
+                    && Simplifier.withoutRelabel(strict.arguments().getFirst()) instanceof Expr.Var
+                    && SortOrders.isConstant(strict.arguments().getLast())) {
+                var inclusive =
+                        related(
+                                strict,
+                                strategy ->
+                                        strategy == OperatorFamilies.LESS
+                                                ? OperatorFamilies.LESS_OR_EQUAL
+                                                : strategy == OperatorFamilies.GREATER
+                                                        ? OperatorFamilies.GREATER_OR_EQUAL
+                                                        : 0);
+                var equal = related(strict, _ -> OperatorFamilies.EQUAL);
+                if (inclusive != null
+                        && equal != null
+                        && branches.stream()
+                                .allMatch(other ->
+                                        other.equals(strict)
+                                                || Simplifier.conjuncts(other).contains(equal))) {
+                    return inclusive;
+                }
+            }
+        }
+        return null;
+    }
+
+    /// Returns the comparison with another operator of its btree family, or null if there is none.
+    private static @Nullable Expr related(Expr.OperatorCall call, IntUnaryOperator strategy) {
+        var members = OperatorFamilies.of(call.operator());
+        var types = BuiltInOperators.get(call.operator());
+        int oid =
+                members.isEmpty()
+                        ? 0
+                        : OperatorFamilies.operator(
+                                members.getFirst().family(),
+                                types.left(),
+                                types.right(),
+                                strategy.applyAsInt(members.getFirst().strategy()));
+        return oid == 0
+                ? null
+                : new Expr.OperatorCall(
+                        call.kind(),
+                        oid,
+                        BuiltInOperators.get(oid).function(),
+                        call.type(),
+                        call.arguments(),
+                        0);
     }
 }

@@ -19,12 +19,12 @@ final class OrPaths {
     /// help to bound the index scan of a branch.
     private static final int CONDITIONS_TRIED_MAX = 16;
 
-    private final TablePaths paths;
+    private final IndexPaths paths;
     private final BaseTable table;
     private final List<IndexExpressions> indexes;
 
     /// @param indexes all indexes, since a single branch may imply the predicate of a partial one
-    OrPaths(TablePaths paths, BaseTable table, List<IndexExpressions> indexes) {
+    OrPaths(IndexPaths paths, BaseTable table, List<IndexExpressions> indexes) {
         this.paths = paths;
         this.table = table;
         this.indexes = indexes;
@@ -206,7 +206,7 @@ final class OrPaths {
             if (index.isUsable(filters)) {
                 for (var use : new IndexMatcher(index, filters).matches()) {
                     if (use.isBounded() || index.predicate() != null) {
-                        found.add(paths.indexPath(own, use, List.of(), 0, List.of()));
+                        found.add(paths.path(own, use, List.of(), 0, List.of()));
                     }
                 }
             }

@@ -7,6 +7,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Decides whether a statement is planned again for the parameter values of each run. PostgreSQL's
 /// counterpart is `choose_custom_plan`, which compares the costs of a session's earlier plans. Our
@@ -63,7 +64,8 @@ public final class ParameterSensitivity {
                 boolean hasRowBound =
                         scan.range().stream()
                                 .anyMatch(IndexCondition.RowComparison.class::isInstance);
-                yield Simplifier.conjuncts(scan.filter()).stream()
+                yield Stream.of(scan.entries().filter(), scan.filter())
+                        .flatMap(filter -> Simplifier.conjuncts(filter).stream())
                         .anyMatch(part ->
                                 hasParameter(part)
                                         && !(hasRowBound && part instanceof Expr.RowCompare));

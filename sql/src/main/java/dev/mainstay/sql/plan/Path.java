@@ -116,7 +116,10 @@ sealed interface Path {
     }
 
     /// Materializes the input for a nested loop that reads it repeatedly.
-    record Materialized(Path input, Plan.Cost cost) implements Path {
+    ///
+    /// @param isMemoized whether the loop parameterizes the input, whose rows are then cached for
+    ///   each set of values
+    record Materialized(Path input, boolean isMemoized, Plan.Cost cost) implements Path {
         @Override
         public long tables() {
             return input.tables();

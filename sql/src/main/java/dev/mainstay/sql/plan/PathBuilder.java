@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.plan.tree.EntryUse;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +109,10 @@ final class PathBuilder {
                     case Path.Sorted sorted -> sort(sorted);
                     case Path.Materialized kept -> {
                         var input = build(kept.input());
-                        yield input.with(new Plan.Materialize(input.plan(), kept.cost()));
+                        yield input.with(
+                                kept.isMemoized()
+                                        ? new Plan.Memoize(input.plan(), kept.cost())
+                                        : new Plan.Materialize(input.plan(), kept.cost()));
                     }
                     case Path.Deduplicated once -> deduplicate(once);
                 };
@@ -180,14 +185,21 @@ final class PathBuilder {
         var use = path.use();
         if (use != null) {
             conditions.removeAll(new HashSet<>(use.exact()));
+            conditions.removeAll(new HashSet<>(use.entries().filters()));
         }
-        var filter = condition(conditions, resolver(layout, null));
+        var filter = Filters.of(conditions, resolver(layout, null));
         int[] columns = attributes(layout);
         return new PlanDraft(
                 use == null
                         ? new Plan.SeqScan(
                                 table.relation, table.alias(), columns, filter, path.cost())
-                        : index(path, use, table.relation, columns, filter),
+                        : index(
+                                table,
+                                use,
+                                columns,
+                                entries(table, use.entries()),
+                                filter,
+                                path.cost()),
                 layout,
                 List.of());
     }
@@ -216,20 +228,43 @@ final class PathBuilder {
         return filtered(new PlanDraft(plan, layout, List.of()), path.filters(), path.cost());
     }
 
-    private Plan index(
-            Path.Scan path, IndexUse use, Relation relation, int[] columns, @Nullable Expr filter) {
+    private EntryUse entries(BaseTable table, IndexUse.Entries use) {
+        var second = use.bitmap();
+        int[] key = {Plan.ROW_KEY};
+        return new EntryUse(
+                use.isIndexOnly(),
+                Filters.of(use.filters(), resolver(new RowLayout(table.columns), null)),
+                second == null
+                        ? null
+                        : index(
+                                table,
+                                second.use(),
+                                key,
+                                EntryUse.INDEX_ONLY,
+                                null,
+                                second.cost()));
+    }
+
+    private Plan.IndexScan index(
+            BaseTable table,
+            IndexUse use,
+            int[] columns,
+            EntryUse entries,
+            @Nullable Expr filter,
+            Plan.Cost cost) {
         var outside = resolver(RowLayout.EMPTY, null);
         return new Plan.IndexScan(
-                relation,
-                path.table().alias(),
+                Objects.requireNonNull(table.relation),
+                table.alias(),
                 use.index(),
                 columns,
                 use.keys().stream().map(key -> key.map(outside::apply)).toList(),
                 use.range().stream().map(bound -> bound.map(outside::apply)).toList(),
                 use.isBackward(),
                 use.isUnique(),
+                entries,
                 filter,
-                path.cost());
+                cost);
     }
 
     private Plan system(Path.Scan path, Relation relation, List<Clause> conditions) {
@@ -249,7 +284,7 @@ final class PathBuilder {
                 table.alias(),
                 attributes(layout),
                 pins,
-                condition(conditions, resolver(layout, null)),
+                Filters.of(conditions, resolver(layout, null)),
                 path.cost());
     }
 
@@ -261,26 +296,11 @@ final class PathBuilder {
         return attributes;
     }
 
-    private static @Nullable Expr condition(List<Clause> clauses, SlotResolver resolver) {
-        if (clauses.isEmpty()) {
-            return null;
-        }
-        var expressions = new ArrayList<Expr>(clauses.size());
-        var later = new ArrayList<Expr>();
-        for (var clause : clauses) {
-            boolean isExpensive =
-                    ExprTree.contains(clause.expression, part -> part instanceof Expr.SubPlan);
-            (isExpensive ? later : expressions).add(resolver.apply(clause.expression));
-        }
-        expressions.addAll(later);
-        return Simplifier.conjunction(expressions);
-    }
-
     /// Builds the scan of a subquery or function: its own plan, its whole-row columns, and a
     /// filter.
     private PlanDraft subPlanScan(Path.Scan path, RowLayout layout) {
         var table = path.table();
-        var step = java.util.Objects.requireNonNull(table.subPlan);
+        var step = Objects.requireNonNull(table.subPlan);
         var alone = new ArrayList<Plan.Assign>();
         for (var value : table.lateralParameters) {
             if (!assignInLoop(value)) {
@@ -326,7 +346,7 @@ final class PathBuilder {
     }
 
     private PlanDraft filtered(PlanDraft step, List<Clause> filters, Plan.Cost cost) {
-        var condition = condition(filters, resolver(step.layout(), null));
+        var condition = Filters.of(filters, resolver(step.layout(), null));
         return condition == null ? step : step.with(new Plan.Filter(step.plan(), condition, cost));
     }
 
@@ -336,7 +356,7 @@ final class PathBuilder {
         around = loop;
         var right = build(path.right());
         around = loop.outer;
-        var condition = condition(path.on(), resolver(left.layout(), right.layout()));
+        var condition = Filters.of(path.on(), resolver(left.layout(), right.layout()));
         var plan =
                 new Plan.NestedLoop(
                         kind(path),
@@ -376,7 +396,7 @@ final class PathBuilder {
             if (JoinPaths.isHashable(clause, path.left().tables(), path.right().tables())) {
                 var call = (Expr.OperatorCall) clause.expression;
                 if (!TableSets.contains(path.left().tables(), clause.left)) {
-                    call = java.util.Objects.requireNonNull(OperatorFamilies.commuted(call));
+                    call = Objects.requireNonNull(OperatorFamilies.commuted(call));
                 }
                 leftKeys.add(resolver(left.layout(), null).apply(call.arguments().getFirst()));
                 rightKeys.add(resolver(right.layout(), null).apply(call.arguments().getLast()));
@@ -393,7 +413,7 @@ final class PathBuilder {
                         leftKeys,
                         rightKeys,
                         equalities,
-                        condition(rest, resolver(left.layout(), right.layout())),
+                        Filters.of(rest, resolver(left.layout(), right.layout())),
                         false,
                         path.cost());
         return joined(path, plan, left, right);
@@ -414,7 +434,7 @@ final class PathBuilder {
                         right.plan(),
                         ExprTree.keys(leftKeys, resolver(left.layout(), null)),
                         resolver(right.layout(), null).all(rightKeys),
-                        condition(rest, resolver(left.layout(), right.layout())),
+                        Filters.of(rest, resolver(left.layout(), right.layout())),
                         path.cost());
         return joined(path, plan, left, right);
     }

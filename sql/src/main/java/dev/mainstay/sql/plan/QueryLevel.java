@@ -55,6 +55,9 @@ final class QueryLevel {
     /// The estimated number of distinct values in the columns of subqueries.
     final Map<Expr, Double> distinctValues = new HashMap<>();
 
+    /// The statistics of the expressions that the indexes of the level's tables have.
+    final Map<Expr, Statistics.Column> expressionStatistics = new HashMap<>();
+
     /// Whether two runs with the same parameters may produce different rows.
     boolean isVolatile;
 

@@ -80,7 +80,7 @@ final class Selectivity {
                 : condition instanceof Expr.RowCompare || range(condition) != 0;
     }
 
-    /// Tells the estimates about an index of the table, whose expressions have no statistics.
+    /// Tells the estimates about an index of the table.
     void noteIndex(IndexExpressions index) {
         estimates.noteIndex(index);
     }
@@ -141,7 +141,9 @@ final class Selectivity {
                 yield e.isNot() ? 1 - part : part;
             }
             case Expr.RowCompare e -> Objects.requireNonNullElse(estimated(e), DEFAULT_RANGE);
-            case Expr.FunctionCall e when LikePrefix.of(e) != null -> DEFAULT_MATCH;
+            case Expr.FunctionCall e when LikePrefix.of(e) != null -> matching(e);
+            case Expr _ when estimates.hasStatistics(condition) ->
+                    estimates.equal(condition, Simplifier.TRUE);
             default -> UNKNOWN;
         };
     }
@@ -163,11 +165,35 @@ final class Selectivity {
         }
         return switch (BuiltInOperators.get(call.operator()).name()) {
             case "<>" -> Math.max(0, 1 - equal(left, right) - estimates.knownNulls(left));
-            case "~~", "~~*", "~", "~*", "^@" -> DEFAULT_MATCH;
+            case "~~", "~~*", "~", "~*", "^@" -> matching(call);
             case "!~~", "!~~*", "!~", "!~*" -> 1 - DEFAULT_MATCH;
             case "@>", "<@", "&&", "?", "<<", "<<=", ">>", ">>=" -> 0.01;
             default -> UNKNOWN;
         };
+    }
+
+    /// Estimates the rows that match a pattern by the range of its fixed prefix.
+    private double matching(Expr condition) {
+        var match = LikePrefix.of(condition);
+        if (match == null
+                || !(match.condition().pattern() instanceof Expr.Const known)
+                || !(known.value() instanceof String pattern)) {
+            return DEFAULT_MATCH;
+        }
+        var prefix = LikePrefix.prefix(match.condition(), pattern);
+        var end = LikePrefix.upperBound(prefix);
+        var from = estimates.range(match.text(), LikePrefix.text(prefix), true, false);
+        var to =
+                end == null
+                        ? null
+                        : estimates.range(match.text(), LikePrefix.text(end), true, false);
+        if (from == null || to == null) {
+            return DEFAULT_MATCH;
+        }
+        double prefixed =
+                Math.max(to - from, estimates.equal(match.text(), LikePrefix.text(prefix)));
+        // What follows the prefix, other than a final `%`, rejects some more rows.
+        return pattern.length() > prefix.length() + 1 ? prefixed * DEFAULT_RANGE : prefixed;
     }
 
     private double equal(Expr left, Expr right) {
@@ -247,6 +273,15 @@ final class Selectivity {
                                 new Expr.Const(array.elementType().oid(), -1, element, 0));
             }
             return Math.min(1, sum);
+        }
+        if (call.array() instanceof Expr.ArrayOf array
+                && !array.isNested()
+                && array.elements().size() <= ESTIMATED_ELEMENTS_MAX) {
+            return Math.min(
+                    1,
+                    array.elements().stream()
+                            .mapToDouble(element -> equal(call.scalar(), element))
+                            .sum());
         }
         estimates.noteUnknownValue(call.scalar());
         return Math.min(1, elements(call.array()) / estimates.distinct(call.scalar()));

@@ -59,6 +59,8 @@ public final class SizedStatistics implements Statistics {
             // A plan outlives the first rows: a small table may be a large one soon.
             return rows > ColumnEstimates.DEFAULT_ROWS ? new Table(rows, List.of()) : null;
         }
-        return rows > ERROR_FACTOR * known.rows() ? new Table(rows, known.columns()) : known;
+        return rows > ERROR_FACTOR * known.rows()
+                ? new Table(rows, known.columns(), known.expressions())
+                : known;
     }
 }

@@ -46,6 +46,11 @@ final class SortOrders {
         return switch (expression) {
             case Expr.Relabel cast when isText(cast.type()) && isText(cast.argument().type()) ->
                     bare(cast.argument());
+            // The argument is a domain. Only a cast to `char(n)` would make its values more equal.
+            case Expr.Relabel cast
+                    when cast.argument().type() >= Oids.FIRST_USER_OID
+                            && cast.type() != Oids.BPCHAR ->
+                    bare(cast.argument());
             case Expr.FunctionCall cast when WIDENING_FUNCTIONS.contains(cast.function()) ->
                     bare(cast.arguments().getFirst());
             default -> expression;

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What is known of the tables' contents, from ANALYZE or otherwise. Wrong numbers cause slow
@@ -13,12 +14,19 @@ public interface Statistics {
     @Nullable Table table(int relation);
 
     /// @param columns indexed by attribute number − 1; null where nothing is known
-    record Table(double rows, List<@Nullable Column> columns) {
+    /// @param expressions the statistics of indexed expressions
+    record Table(double rows, List<@Nullable Column> columns, Map<IndexPart, Column> expressions) {
+        public Table(double rows, List<@Nullable Column> columns) {
+            this(rows, columns, Map.of());
+        }
 
         public @Nullable Column column(int attribute) {
             return attribute > 0 && attribute <= columns.size() ? columns.get(attribute - 1) : null;
         }
     }
+
+    /// @param position counts from 0
+    record IndexPart(int index, int position) {}
 
     /// The statistics of a column, as in `pg_statistic`.
     ///

@@ -4,7 +4,10 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.OperatorForm;
+import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Plans subqueries inside expressions, like PostgreSQL's `make_subplan`. Such a subquery runs
@@ -17,6 +20,9 @@ final class SubPlanPlanner {
     /// The hash table of an EXISTS cannot spill, so it is only for so many estimated rows.
     private static final double HASHED_EXISTS_ROWS_MAX = 200_000;
 
+    /// The share of its rows that ANY or ALL is expected to read, as in PostgreSQL.
+    private static final double COMPARED_FRACTION = 0.5;
+
     private final QueryLevel level;
     private final NameScope scope;
 
@@ -27,6 +33,13 @@ final class SubPlanPlanner {
 
     Expr plan(Expr.SubLink link, ExpressionPreprocessor preprocessor) {
         var planned = subPlan(link, preprocessor);
+        var test = planned.test();
+        if (link.kind() == Expr.SubLinkKind.ROW_COMPARE
+                && test != null
+                && planned.arguments().isEmpty()
+                && !ExprTree.contains(test, Expr.SubPlan.class::isInstance)) {
+            return comparedWithFields(planned, test);
+        }
         var hashed =
                 link.kind() == Expr.SubLinkKind.EXISTS ? hashed(link, planned, preprocessor) : null;
         return hashed == null ? planned : new Expr.BooleanTest(hashed, true, false, 0);
@@ -60,13 +73,21 @@ final class SubPlanPlanner {
                         && link.query().targets.getFirst().expression().type() == link.type();
         var inner = new QueryLevel(level.planning, level, link.query(), scope);
         var step =
-                link.kind() == Expr.SubLinkKind.EXISTS
-                        ? new QueryPlanner(inner).planExistence()
-                        : Planner.plan(inner);
+                switch (link.kind()) {
+                    case EXISTS -> new QueryPlanner(inner).planExistence();
+                    // The first row that decides a comparison ends the run.
+                    case ANY, ALL -> {
+                        var steps = new QueryPlanner(inner).plan();
+                        yield isHashed(link, inner, test)
+                                ? Candidates.cheapest(steps)
+                                : Candidates.least(
+                                        steps, cost -> Costs.fraction(cost, COMPARED_FRACTION));
+                    }
+                    default -> Planner.plan(inner);
+                };
         var arguments = inner.arguments();
         level.isVolatile |= inner.isVolatile;
-        boolean isHashed =
-                inner.isUncorrelated() && link.kind() == Expr.SubLinkKind.ANY && canHash(test);
+        boolean isHashed = isHashed(link, inner, test);
         boolean isReadAgain = test != null && !isHashed;
         return new Expr.SubPlan(
                 isNested ? Expr.SubLinkKind.NESTED_ARRAY : link.kind(),
@@ -79,6 +100,52 @@ final class SubPlanPlanner {
                 inner.isVolatile,
                 link.type(),
                 link.typmod());
+    }
+
+    private static boolean isHashed(Expr.SubLink link, QueryLevel inner, @Nullable Expr test) {
+        return inner.isUncorrelated() && link.kind() == Expr.SubLinkKind.ANY && canHash(test);
+    }
+
+    /// Rewrites `(a, b) > (SELECT x, y)` to compare with the fields of a row that is computed once,
+    /// so that the comparison can bound an index scan.
+    private Expr comparedWithFields(Expr.SubPlan compared, Expr test) {
+        var types = new TreeMap<Integer, Expr>();
+        ExprTree.contains(
+                test,
+                part -> {
+                    if (part instanceof Expr.Param p && isColumn(p)) {
+                        types.put(
+                                -p.number(),
+                                new Expr.Slot(0, -p.number() - 1, p.type(), p.typmod()));
+                    }
+                    return false;
+                });
+        var fields = List.copyOf(types.values());
+        var names = types.keySet().stream().map(number -> "f" + number).toList();
+        var input = level.planning.subPlans.get(compared.plan());
+        level.planning.subPlans.set(
+                compared.plan(),
+                new Plan.Project(
+                        input, List.of(new Expr.Row(Oids.RECORD, fields, names, 0)), input.cost()));
+        var row =
+                new Expr.SubPlan(
+                        Expr.SubLinkKind.EXPR,
+                        null,
+                        compared.plan(),
+                        List.of(),
+                        List.of(),
+                        false,
+                        compared.isVolatile(),
+                        Oids.RECORD,
+                        -1);
+        return withFields(test, row, List.copyOf(types.keySet()));
+    }
+
+    /// @param columns the subquery's columns that the row's fields hold
+    private static Expr withFields(Expr test, Expr row, List<Integer> columns) {
+        return test instanceof Expr.Param p && isColumn(p)
+                ? new Expr.Field(row, columns.indexOf(-p.number()) + 1, p.type(), p.typmod(), 0)
+                : ExprTree.map(test, child -> withFields(child, row, columns));
     }
 
     /// Returns whether the test only equates the subquery's columns with values that do not depend

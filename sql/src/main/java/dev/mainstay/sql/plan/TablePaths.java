@@ -7,33 +7,24 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Creates the paths for one table: a sequential scan, index scans, and index scans parameterized
 /// by other tables. PostgreSQL's counterparts are `set_rel_pathlist` and `indxpath.c`.
 final class TablePaths {
 
-    /// The cost of seeking in an index, and below of fetching one row by its key.
-    private static final double SEEK = 0.1;
-
-    private static final double FETCH = 0.1;
-
     /// The limit for combining parameterizations.
     private static final int MOST_COMBINATIONS = 12;
-
-    /// An index scan whose selectivity is only a default is costed with this share of its rows. If
-    /// the guess is too low, the scan costs a few sequential scans; the opposite mistake has no
-    /// limit.
-    private static final double GUESSED_SHARE = 0.25;
 
     private final JoinGraph graph;
     private final Selectivity selectivity;
     private final UsefulOrders useful;
+    private final IndexPaths indexPaths;
 
     TablePaths(JoinGraph graph, Selectivity selectivity, UsefulOrders useful) {
         this.graph = graph;
         this.selectivity = selectivity;
         this.useful = useful;
+        this.indexPaths = new IndexPaths(selectivity);
     }
 
     void find(BaseTable table, Relation relation) {
@@ -50,7 +41,10 @@ final class TablePaths {
         for (var key : usable) {
             addIndexPaths(table, key);
         }
-        var ors = new OrPaths(this, table, keys);
+        if (table.filters.size() > 1) {
+            addBitmapPaths(table);
+        }
+        var ors = new OrPaths(indexPaths, table, keys);
         ors.addForFilters();
         var joinClauses = movableClauses(table);
         ors.addForImpliedFilters(joinClauses);
@@ -81,20 +75,18 @@ final class TablePaths {
                 table.unfilteredRows * (Costs.TUPLE + bytes / Costs.PAGE_BYTES)
                         + table.unfilteredRows * Costs.of(BaseTable.expressions(table.filters))
                         + (context.isEnabled("enable_seqscan") ? 0 : Costs.DISABLED);
-        return scan(table, null, List.of(), 0, 0, total, table.rows, List.of());
+        return scan(table, List.of(), 0, 0, total, table.rows);
     }
 
     private static Path scan(
             BaseTable table,
-            @Nullable IndexUse use,
             List<Clause> joinClauses,
             long requiredOuter,
             double startup,
             double total,
-            double rows,
-            List<Path.Order> order) {
+            double rows) {
         var cost = new Plan.Cost(startup, startup + total, rows, Costs.width(table.columns));
-        return new Path.Scan(table, use, joinClauses, requiredOuter, cost, order);
+        return new Path.Scan(table, null, joinClauses, requiredOuter, cost, List.of());
     }
 
     private void addIndexPaths(BaseTable table, IndexExpressions keys) {
@@ -106,11 +98,11 @@ final class TablePaths {
     private void addIndexPaths(BaseTable table, IndexExpressions keys, IndexUse use) {
         var forward = usefulOrder(table, keys, use);
         if (use.isBounded() || keys.index().predicate() != null || !forward.isEmpty()) {
-            table.paths.add(indexPath(table, use, List.of(), 0, forward));
+            table.paths.add(indexPaths.path(table, use, List.of(), 0, forward));
         }
         var backward = usefulOrder(table, keys, use.backward());
         if (!backward.isEmpty()) {
-            table.paths.add(indexPath(table, use.backward(), List.of(), 0, backward));
+            table.paths.add(indexPaths.path(table, use.backward(), List.of(), 0, backward));
         }
     }
 
@@ -127,44 +119,20 @@ final class TablePaths {
         return best;
     }
 
-    /// @param joinClauses join conditions that the scan enforces through its parameters
-    Path indexPath(
-            BaseTable table,
-            IndexUse use,
-            List<Clause> joinClauses,
-            long requiredOuter,
-            List<Path.Order> order) {
-        var bounding = BaseTable.expressions(use.bounding());
-        var predicate = new ArrayList<>(use.predicate());
-        predicate.removeIf(part -> PredicateImplication.follows(part, bounding));
-        double entries =
-                table.unfilteredRows * selectivity.of(bounding) * selectivity.of(predicate);
-        double found = use.isUnique() ? 1 : Math.max(1, entries);
-        var rest = new ArrayList<>(table.filters);
-        rest.addAll(joinClauses);
-        rest.removeAll(new HashSet<>(use.exact()));
-        double filterCost = Costs.of(BaseTable.expressions(rest));
-        rest.removeAll(new HashSet<>(use.bounding()));
-        double bytes = Costs.width(table.columns) + 32.0;
-        double each =
-                use.index().holdsRows()
-                        ? Costs.TUPLE + bytes / Costs.PAGE_BYTES
-                        : Costs.INDEX_TUPLE + FETCH + Costs.TUPLE;
-        boolean isGuess = !use.index().holdsRows() && selectivity.isGuess(bounding);
-        double fetched = isGuess ? Math.max(1, found * GUESSED_SHARE) : found;
-        double rows =
-                Math.max(
-                        use.isUnique() ? 0.01 : 1,
-                        found * selectivity.of(BaseTable.expressions(rest)));
-        return scan(
-                table,
-                use,
-                joinClauses,
-                requiredOuter,
-                SEEK,
-                SEEK * (use.seeks() - 1) + fetched * (each + filterCost),
-                Math.min(rows, found),
-                order);
+    /// Adds the paths that combine two of the index scans found so far.
+    private void addBitmapPaths(BaseTable table) {
+        var scans = new ArrayList<Path.Scan>();
+        for (var path : table.paths) {
+            if (path instanceof Path.Scan scan && scan.use() != null) {
+                scans.add(scan);
+            }
+        }
+        for (var scan : scans) {
+            var both = indexPaths.withBitmap(scan, scans);
+            if (both != null) {
+                table.paths.add(both);
+            }
+        }
     }
 
     /// Returns the join conditions that a parameterized scan of this table could evaluate.
@@ -225,7 +193,7 @@ final class TablePaths {
                 used |= clause.referenced & ~table.bit;
             }
             if (used == requiredOuter) {
-                table.paths.add(indexPath(table, use, given, requiredOuter, List.of()));
+                table.paths.add(indexPaths.path(table, use, given, requiredOuter, List.of()));
             }
         }
     }
@@ -282,6 +250,6 @@ final class TablePaths {
                         requiredOuter == 0 ? 1 : 0.1,
                         table.unfilteredRows * selectivity.of(conditions));
         double total = made * (5 * Costs.TUPLE + Costs.of(conditions));
-        return scan(table, null, given, requiredOuter, SEEK, total, rows, List.of());
+        return scan(table, given, requiredOuter, IndexPaths.SEEK, total, rows);
     }
 }

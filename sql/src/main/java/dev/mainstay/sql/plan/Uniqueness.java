@@ -3,7 +3,9 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
+import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Oids;
+import java.util.HashSet;
 import java.util.List;
 
 /// Proves that a table has at most one row for given values of some columns. PostgreSQL's
@@ -33,6 +35,32 @@ final class Uniqueness {
             }
         }
         return false;
+    }
+
+    /// Like the method for a stored table, for a subquery with DISTINCT, GROUP BY or only
+    /// aggregates.
+    static boolean isUnique(BaseTable table, Query query, List<Expr> compared) {
+        if (query.setOperation != null
+                || query.hasSetReturning
+                || query.groupingSets.size() > 1
+                || RowLockPlanner.hasLockingClause(query)) {
+            return false;
+        }
+        return (!query.distinct.isEmpty() && areGiven(table, query, query.distinct, compared))
+                || (GroupingPlanner.isNeeded(query)
+                        && areGiven(table, query, query.groupBy, compared));
+    }
+
+    private static boolean areGiven(
+            BaseTable table, Query query, List<Query.GroupClause> keys, List<Expr> compared) {
+        var given = new HashSet<Integer>();
+        int attribute = 0;
+        for (var target : query.targets) {
+            if (!target.isJunk() && isGiven(table, ++attribute, compared)) {
+                given.add(target.group());
+            }
+        }
+        return keys.stream().allMatch(key -> given.contains(key.group()));
     }
 
     private static boolean isGiven(BaseTable table, int attribute, List<Expr> compared) {

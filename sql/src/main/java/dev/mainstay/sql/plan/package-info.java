@@ -21,14 +21,17 @@
 ///
 /// - State: [PlanContext], [PlannerState], [NameScope], [PlanDraft].
 /// - Expressions: [Simplifier], [OrFactoring], [ImplicitConversion], [VolatilityCheck],
-///   [Strictness], [PredicateImplication], [OperatorFamilies], [QueryWalk], [TableReferences].
+///   [Strictness], [PredicateImplication], [OperatorFamilies], [QueryWalk], [TableReferences],
+///   [Filters].
 /// - Subqueries: [SubPlanPlanner], [CtePlanner], [SetOperationPlanner], [Pushdown],
 ///   [PushedCondition], [LateralChecks], [Expansion], [SubqueryPaths], [ExistsAsIn].
 /// - Parameters and SQL functions: [ParameterSensitivity], [FunctionInlining].
 /// - Scans: [FromPlanner], [ScanPlanner], [BaseTable], [IndexExpressions], [IndexMatcher],
-///   [IndexUse], [IndexBoundValues], [LikePrefix], [OrPaths], [SystemScanKeys].
+///   [IndexUse], [IndexBoundValues], [LikePrefix], [IndexPaths], [EntryColumns], [OrPaths],
+///   [SystemScanKeys].
 /// - Joins: [Clause], [EquivalenceClass], [EquivalenceClasses], [OuterJoin], [JoinRules],
-///   [JoinRelation], [JoinPaths], [Path], [PathPruning], [MergeJoinPaths], [Uniqueness].
+///   [JoinRelation], [JoinPaths], [Path], [PathPruning], [MergeJoinPaths], [Uniqueness],
+///   [LoopCaching].
 /// - Sort orders: [SortOrders], [UsefulOrders], [SortPlanner].
 /// - Above the joins: [GroupingPlanner], [MinMaxByIndex], [WindowPlanner], [RunCondition],
 ///   [DistinctPlanner].

@@ -3,7 +3,7 @@
 /// [LargeValue] lies outside its row, where a [LargeValueSink] has stored it. Part of the disk
 /// format, which `sql/DESIGN.md` describes.
 ///
-/// Index keys are never decoded: a row's value holds all its columns.
+/// A row's value holds all its columns. [KeyDecoder] reads keys only for scans that need no row.
 @NullMarked
 package dev.mainstay.sql.row;
 

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.system;
 
-import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.Oids;
@@ -21,24 +20,42 @@ final class StatisticRows {
     static void read(SystemScan request) {
         for (var table : request.catalog().relations()) {
             var statistics = request.catalog().statistics(table.oid());
-            if (statistics != null && request.wants(1, table.oid())) {
-                statistics.columns().forEach(found -> column(request, table, found));
+            if (statistics == null) {
+                continue;
+            }
+            for (var found :
+                    request.wants(1, table.oid())
+                            ? statistics.columns()
+                            : List.<TableStatistics.Column>of()) {
+                var column = table.column(found.attribute());
+                if (!column.isDropped()) {
+                    add(request, table.oid(), column.type(), found);
+                }
+            }
+            for (var index : table.indexes()) {
+                for (var found : statistics.expressions(index.oid())) {
+                    if (request.wants(1, index.oid())
+                            && found.attribute() <= index.parts().size()) {
+                        add(
+                                request,
+                                index.oid(),
+                                index.parts().get(found.attribute() - 1).type(),
+                                found);
+                    }
+                }
             }
         }
     }
 
-    private static void column(SystemScan request, Relation table, TableStatistics.Column found) {
-        var column = table.column(found.attribute());
-        if (column.isDropped()) {
-            return;
-        }
+    private static void add(
+            SystemScan request, int relation, int typeOid, TableStatistics.Column found) {
         boolean hasCommon = !found.common().isEmpty();
         boolean hasHistogram = !found.histogram().isEmpty();
         boolean hasOrder = hasCommon || hasHistogram;
         var cells =
                 new SystemRowBuilder(31)
-                        .oid(table.oid())
-                        .int2(column.number())
+                        .oid(relation)
+                        .int2(found.attribute())
                         .flag(false)
                         .real((float) found.nullFraction())
                         .int4(found.width())
@@ -56,7 +73,7 @@ final class StatisticRows {
                 .nulls(1)
                 .value(reals(hasOrder ? List.of(found.correlation()) : List.of()))
                 .nulls(2);
-        var type = request.catalog().type(column.type());
+        var type = request.catalog().type(typeOid);
         try {
             request.add(
                     cells.anyArray(type, found.common())

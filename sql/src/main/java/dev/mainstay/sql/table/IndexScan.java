@@ -4,10 +4,12 @@ import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.plan.EntryColumns;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.KeyCursor;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads rows through an index: a single row by its whole unique key, which needs no cursor, or the
@@ -26,14 +28,25 @@ final class IndexScan implements Rows {
 
     private final @Nullable Evaluator filter;
     private final IndexSeeks seeks;
+
+    /// Null if the scan reads no column from the entries of a secondary index.
+    private final @Nullable EntryProjection entryShape;
+
+    private final Evaluator entryFilter;
+    private final @Nullable Rows bitmapScan;
+    private @Nullable RowBitmap bitmap;
+
     private boolean hasBegun;
     private @Nullable KeyCursor entries;
 
+    /// @param bitmapScan the rows of the plan's bitmap, if it has one
     IndexScan(
             Plan.IndexScan plan,
             TableLayout layout,
             Execution execution,
-            TableCounts.Counts counts) {
+            TableCounts.Counts counts,
+            @Nullable Rows bitmapScan) {
+        this.bitmapScan = bitmapScan;
         this.counts = counts;
         this.plan = plan;
         this.execution = execution;
@@ -43,6 +56,15 @@ final class IndexScan implements Rows {
         shape = new ScanProjection(layout, plan.columns(), plan.filter(), execution.transaction());
         filter = plan.filter() == null ? null : Evaluators.compile(plan.filter(), execution);
         seeks = new IndexSeeks(plan, keys, execution);
+        var use = plan.entries();
+        entryFilter = Evaluators.condition(use.filter(), execution);
+        entryShape =
+                use.isIndexOnly() || use.filter() != null
+                        ? new EntryProjection(
+                                EntryColumns.of(layout.table(), keys.index(), execution.catalog()),
+                                layout.table().storage(),
+                                plan.columns())
+                        : null;
     }
 
     @Override
@@ -76,15 +98,41 @@ final class IndexScan implements Rows {
         }
     }
 
-    private @Nullable Object @Nullable [] single(byte[] entry) {
-        var key = entry;
-        var transaction = execution.transaction();
-        var row = transaction.get(key);
-        if (row != null && !keys.index().holdsRows()) {
-            key = IndexKeys.rowKey(layout.table().storage(), key, row.value(), row.offset());
-            row = transaction.get(key);
+    private @Nullable Object @Nullable [] single(byte[] key) {
+        var found = execution.transaction().get(key);
+        if (found == null) {
+            return null;
         }
-        return row == null ? null : filtered(shape.of(key, row));
+        return keys.index().holdsRows()
+                ? filtered(shape.of(key, found))
+                : ofEntry(key, found.value(), found.offset());
+    }
+
+    /// Returns the row that an entry of a secondary index stands for, or null if it fails a filter.
+    private @Nullable Object @Nullable [] ofEntry(byte[] key, byte[] value, int offset) {
+        if (entryShape != null) {
+            @Nullable Object[] row = entryShape.of(key, value, offset);
+            if (plan.entries().isIndexOnly()) {
+                // Every entry of a valid index has its row.
+                return filtered(row);
+            }
+            if (!entryFilter.isTrue(row, Evaluator.NO_ROW)) {
+                return null;
+            }
+        }
+        var rowKey = IndexKeys.rowKey(layout.table().storage(), key, value, offset);
+        var stored = isInBitmap(rowKey) ? execution.transaction().get(rowKey) : null;
+        return stored == null ? null : filtered(shape.of(rowKey, stored));
+    }
+
+    private boolean isInBitmap(byte[] rowKey) {
+        if (bitmap == null && bitmapScan != null) {
+            bitmap =
+                    new RowBitmap(
+                            bitmapScan,
+                            Objects.requireNonNull(plan.entries().bitmap()).cost().rows());
+        }
+        return bitmap == null || bitmap.mayContain(rowKey);
     }
 
     private @Nullable Object @Nullable [] filtered(@Nullable Object[] row) {
@@ -95,23 +143,10 @@ final class IndexScan implements Rows {
     private @Nullable Object @Nullable [] nextEntry(KeyCursor cursor) {
         while (cursor.next()) {
             execution.checkCancelled();
-            @Nullable Object @Nullable [] row = null;
-            if (keys.index().holdsRows()) {
-                row = shape.of(cursor);
-            } else if (plan.width() == 0) {
-                // Every entry of a valid index has its row.
-                row = Evaluator.NO_ROW;
-            } else {
-                var key =
-                        IndexKeys.rowKey(
-                                layout.table().storage(),
-                                cursor.key(),
-                                cursor.value(),
-                                cursor.valueOffset());
-                var stored = execution.transaction().get(key);
-                row = stored == null ? null : shape.of(key, stored);
-            }
-            row = row == null ? null : filtered(row);
+            @Nullable Object @Nullable [] row =
+                    keys.index().holdsRows()
+                            ? filtered(shape.of(cursor))
+                            : ofEntry(cursor.key(), cursor.value(), cursor.valueOffset());
             if (row != null) {
                 return row;
             }
@@ -136,12 +171,19 @@ final class IndexScan implements Rows {
     public void rewind() {
         close();
         hasBegun = false;
+        bitmap = null;
+        if (bitmapScan != null) {
+            bitmapScan.rewind();
+        }
     }
 
     @Override
     public void close() {
         counts.add(Kind.FETCHED, read);
         read = 0;
+        if (bitmapScan != null) {
+            bitmapScan.close();
+        }
         if (entries != null) {
             entries.close();
             entries = null;

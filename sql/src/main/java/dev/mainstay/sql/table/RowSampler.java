@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Draws a sample of a table's rows, and estimates their number, by reading a bounded number of
@@ -113,6 +114,18 @@ public final class RowSampler {
         var sampler = new RowSampler(store, view);
         long rows = sampler.sample(from, IndexKeys.endOfPrefix(from), wholeMax, probes, add);
         return sample.finish(table.oid(), now, rows);
+    }
+
+    /// Passes a sample of the keys that begin with `prefix` to `add`, and returns the number of all
+    /// of them.
+    static long keys(ReplicatedStore store, ReadView view, byte[] prefix, Consumer<byte[]> add) {
+        return new RowSampler(store, view)
+                .sample(
+                        prefix,
+                        IndexKeys.endOfPrefix(prefix),
+                        WHOLE_ROWS_MAX,
+                        PROBES,
+                        (key, _) -> add.accept(key));
     }
 
     /// Passes the sample to `add` in the order of keys, and returns the number of all rows.

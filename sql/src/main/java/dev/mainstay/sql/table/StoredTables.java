@@ -45,7 +45,13 @@ public final class StoredTables implements TableAccess {
         beginScan(plan.table(), execution);
         var counts = numbers.counts().of(plan.index().oid());
         counts.add(Kind.SCANS);
-        return new IndexScan(plan, layout(plan.table(), execution), execution, counts);
+        var bitmap = plan.entries().bitmap();
+        return new IndexScan(
+                plan,
+                layout(plan.table(), execution),
+                execution,
+                counts,
+                bitmap == null ? null : scan(bitmap, execution));
     }
 
     /// Returns the counters behind `pg_stat_user_tables` and `pg_stat_user_indexes`.

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// number from [RowNumbers].
 public final class TableLayout {
 
-    private static final int PREFIX_BYTES = 5;
+    static final int PREFIX_BYTES = 5;
 
     private final Relation table;
     private final List<PgType> types;

@@ -6,7 +6,8 @@
 /// - Storage layout: [TableLayout], [TableLayouts], [IndexKeys], [EtcdKeys], [IndexEntryBuilder],
 ///   [RowNumbers].
 /// - Values outside their rows: [LargeValues], [LargeValueWriter].
-/// - Scans: [TableScan], [IndexScan], [IndexSeeks], [IndexRange], [ScanProjection].
+/// - Scans: [TableScan], [IndexScan], [IndexSeeks], [IndexRange], [ScanProjection],
+///   [EntryProjection], [RowBitmap].
 /// - Row locks: [LockedRows], [RowLock], [RecheckRun], [PrefetchedRows].
 /// - Writes: [ModifiedRows], [MergedRows], [ViewRows], [ConflictAction], and below them
 ///   [TableWriter].
@@ -16,7 +17,7 @@
 /// - Triggers: [TableTriggers], [TransitionRows], [EventQueue], [TriggerColumns].
 /// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader], [IndexBuild], [KeySorter].
 /// - For concurrent index builds: [InvalidIndex], [IndexValidation].
-/// - For ANALYZE: [RowSampler], [ModifiedRowCounts].
+/// - For ANALYZE: [RowSampler], [ExpressionSampler], [ModifiedRowCounts].
 /// - For materialized views: [RowDifferences].
 /// - For monitoring: [TableCounts], [StoredSizes], [RowChangeTexts].
 @NullMarked

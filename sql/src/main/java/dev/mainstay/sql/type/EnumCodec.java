@@ -37,6 +37,16 @@ public final class EnumCodec implements Codec {
         return value;
     }
 
+    /// Returns the value that has this place in the sort order.
+    public EnumValue sortedAt(float order, String fraction) {
+        for (var label : byId.values()) {
+            if (label.order() == order && label.fraction().equals(fraction)) {
+                return label;
+            }
+        }
+        throw new AssertionError("no label of " + type + " at " + order + " " + fraction);
+    }
+
     @Override
     public String format(Object value, Formats formats) {
         return label(value);

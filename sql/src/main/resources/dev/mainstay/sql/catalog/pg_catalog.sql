@@ -169,5 +169,6 @@ FROM pg_statistic s
     JOIN pg_class c ON c.oid = s.starelid
     JOIN pg_attribute a ON a.attrelid = s.starelid AND a.attnum = s.staattnum
     LEFT JOIN pg_namespace n ON n.oid = c.relnamespace
-WHERE has_column_privilege(c.oid, a.attnum, 'select')
+WHERE CASE c.relkind WHEN 'i' THEN pg_has_role(c.relowner, 'usage')
+    ELSE has_column_privilege(c.oid, a.attnum, 'select') END
 OFFSET 0;

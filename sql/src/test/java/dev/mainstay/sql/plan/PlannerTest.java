@@ -74,7 +74,7 @@ class PlannerTest {
         check(
                 "SELECT id FROM orders WHERE at = '2024-01-01' AND total > 0::numeric",
                 """
-                Index Scan using orders_at_idx on orders
+                Index Only Scan using orders_at_idx on orders
                   Index Cond: (at = '2024-01-01'::date)
                 """);
     }
@@ -139,11 +139,10 @@ class PlannerTest {
                 "SELECT c.id FROM customer c LEFT JOIN orders o ON o.customer_id = c.id WHERE"
                         + " o.id IS NULL",
                 """
-                Hash Anti Join
-                  Hash Cond: (c.id = o.customer_id)
-                  ->  Seq Scan on customer c
-                  ->  Hash
-                        ->  Seq Scan on orders o
+                Merge Anti Join
+                  Merge Cond: (c.id = o.customer_id)
+                  ->  Index Scan using customer_pkey on customer c
+                  ->  Index Only Scan using orders_customer_id_idx on orders o
                 """);
         check(
                 "SELECT c.id FROM customer c LEFT JOIN orders o ON o.customer_id = c.id WHERE"
@@ -164,11 +163,10 @@ class PlannerTest {
                 "SELECT id FROM customer c WHERE NOT EXISTS (SELECT FROM orders WHERE customer_id"
                         + " = c.id)",
                 """
-                Hash Anti Join
-                  Hash Cond: (c.id = orders.customer_id)
-                  ->  Seq Scan on customer c
-                  ->  Hash
-                        ->  Seq Scan on orders
+                Merge Anti Join
+                  Merge Cond: (c.id = orders.customer_id)
+                  ->  Index Scan using customer_pkey on customer c
+                  ->  Index Only Scan using orders_customer_id_idx on orders
                 """);
         check(
                 "SELECT id FROM customer WHERE id IN (SELECT customer_id FROM orders WHERE id = 3)",
@@ -209,7 +207,7 @@ class PlannerTest {
                         + " customer_id = 5",
                 """
                 Append
-                  ->  Index Scan using orders_customer_id_idx on orders
+                  ->  Index Only Scan using orders_customer_id_idx on orders
                         Index Cond: (customer_id = 5)
                   ->  Seq Scan on t
                         Filter: ((t.a)::bigint = 5)
@@ -269,7 +267,7 @@ class PlannerTest {
                 Append
                   ->  Index Scan using orders_pkey on orders
                         Index Cond: (id = 3)
-                  ->  Index Scan using orders_customer_id_idx on orders
+                  ->  Index Only Scan using orders_customer_id_idx on orders
                         Index Cond: (customer_id = 4)
                         Filter: ((orders.id = 3) IS NOT TRUE)
                 """);
@@ -302,11 +300,10 @@ class PlannerTest {
         check(
                 "SELECT c.id FROM customer c LEFT JOIN orders o ON c.id = o.customer_id",
                 """
-                Hash Left Join
-                  Hash Cond: (c.id = o.customer_id)
-                  ->  Seq Scan on customer c
-                  ->  Hash
-                        ->  Seq Scan on orders o
+                Merge Left Join
+                  Merge Cond: (c.id = o.customer_id)
+                  ->  Index Scan using customer_pkey on customer c
+                  ->  Index Only Scan using orders_customer_id_idx on orders o
                 """);
     }
 

@@ -8,6 +8,7 @@ import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Fn;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -31,11 +32,16 @@ public final class ConstantFolding {
         return evaluate(expression, execution);
     }
 
-    /// Like [#fold], but also evaluates `now()` and what is computed from it, as PostgreSQL's
-    /// `estimate_expression_value` does. Returns null for a value that causes an error.
+    /// Like [#fold], but also evaluates `now()`, enum labels and what is computed from them, as
+    /// PostgreSQL's `estimate_expression_value` does. Returns null for a value that causes an
+    /// error.
     public static Expr.@Nullable Const estimate(Expr expression, Execution execution) {
         if (ExprTree.contains(
-                expression, part -> !isFixed(part, execution) && !isStableTime(part))) {
+                expression,
+                part ->
+                        !isFixed(part, execution)
+                                && !isStableTime(part)
+                                && !isEnumCast(part, execution))) {
             return null;
         }
         try {
@@ -46,6 +52,12 @@ public final class ConstantFolding {
             }
             throw e;
         }
+    }
+
+    private static boolean isEnumCast(Expr expression, Execution execution) {
+        return expression instanceof Expr.CoerceViaText cast
+                && execution.type(cast.type()).kind() == TypeKind.ENUM
+                && BuiltInProcedures.isTextFixed(execution.type(cast.argument().type()), "out");
     }
 
     private static boolean isStableTime(Expr expression) {

@@ -66,6 +66,7 @@ public final class Executor {
             case Plan.Append append -> new AppendRows(open(append.inputs(), execution));
             case Plan.SetOp operation -> new SetOpRows(operation, execution);
             case Plan.RecursiveUnion union -> new RecursiveRows(union, execution);
+            case Plan.Memoize cache -> new MemoizeRows(cache, execution);
             case Plan.Materialize keep -> new MaterializeRows(keep, execution);
         };
     }

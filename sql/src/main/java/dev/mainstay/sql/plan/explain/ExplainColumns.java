@@ -116,6 +116,7 @@ final class ExplainColumns {
                     Plan.Sort _,
                     Plan.Limit _,
                     Plan.Unique _,
+                    Plan.Memoize _,
                     Plan.Materialize _,
                     Plan.LockRows _ ->
                     column(input(plan), column);
@@ -140,6 +141,7 @@ final class ExplainColumns {
             case Plan.Sort p -> p.input();
             case Plan.Limit p -> p.input();
             case Plan.Unique p -> p.input();
+            case Plan.Memoize p -> p.input();
             case Plan.Materialize p -> p.input();
             case Plan.LockRows p -> p.input();
             default -> throw new IllegalStateException("has no single input");

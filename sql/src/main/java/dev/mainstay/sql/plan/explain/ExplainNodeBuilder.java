@@ -201,17 +201,30 @@ final class ExplainNodeBuilder {
 
     private ExplainNode index(Plan.IndexScan plan) {
         var direction = plan.isBackward() ? "Backward" : "Forward";
-        var title = "Index Scan" + (plan.isBackward() ? " Backward" : "");
+        var type = plan.entries().isIndexOnly() ? "Index Only Scan" : "Index Scan";
+        var title = type + (plan.isBackward() ? " Backward" : "");
         var node =
                 new ExplainNode(
                                 title + " using " + ExplainColumns.quoted(plan.index().name()),
                                 plan)
-                        .kind("Node Type", "Index Scan")
+                        .kind("Node Type", type)
                         .kind("Scan Direction", direction)
                         .kind("Index Name", plan.index().name());
         var condition = new IndexConditions(plan, names).text();
         if (condition != null) {
             node.detail("Index Cond", condition);
+        }
+        var early = plan.entries().filter();
+        if (early != null) {
+            node.detail("Index Filter", names.over(plan).of(early));
+        }
+        var bitmap = plan.entries().bitmap();
+        if (bitmap != null) {
+            node.detail("Bitmap Index", ExplainColumns.quoted(bitmap.index().name()));
+            var bounds = new IndexConditions(bitmap, names).text();
+            if (bounds != null) {
+                node.detail("Bitmap Cond", bounds);
+            }
         }
         return on(node, plan.table(), plan.alias(), plan, plan.filter());
     }
@@ -411,6 +424,7 @@ final class ExplainNodeBuilder {
             case Plan.ProjectSet p -> node("ProjectSet", p, p.input());
             case Plan.Limit p -> node("Limit", p, p.input());
             case Plan.Unique p -> node("Unique", p, p.input());
+            case Plan.Memoize p -> node("Memoize", p, p.input());
             case Plan.Materialize p -> node("Materialize", p, p.input());
             case Plan.LockRows p -> node("LockRows", p, p.input());
             case Plan.WindowAgg p -> {

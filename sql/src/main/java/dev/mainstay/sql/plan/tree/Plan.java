@@ -60,6 +60,7 @@ public sealed interface Plan {
             List<IndexCondition> range,
             boolean isBackward,
             boolean isUniqueMatch,
+            EntryUse entries,
             @Nullable Expr filter,
             Cost cost)
             implements Plan {
@@ -318,6 +319,14 @@ public sealed interface Plan {
     }
 
     record Materialize(Plan input, Cost cost) implements Plan {
+        @Override
+        public int width() {
+            return input.width();
+        }
+    }
+
+    /// Caches the input's rows for each set of values of the parameters that the input reads.
+    record Memoize(Plan input, Cost cost) implements Plan {
         @Override
         public int width() {
             return input.width();

@@ -38,6 +38,7 @@ public final class PlanTree {
             case Plan.Append p -> p.inputs();
             case Plan.SetOp p -> List.of(p.left(), p.right());
             case Plan.RecursiveUnion p -> List.of(p.first(), p.next());
+            case Plan.Memoize p -> List.of(p.input());
             case Plan.Materialize p -> List.of(p.input());
             case Plan.LockRows p -> List.of(p.input());
             case Plan.Modify p -> List.of(p.input());
@@ -79,6 +80,7 @@ public final class PlanTree {
                     Plan.SetOp _,
                     Plan.RecursiveUnion _,
                     Plan.LockRows _,
+                    Plan.Memoize _,
                     Plan.Materialize _ -> {}
             case Plan.NestedLoop p -> {
                 p.parameters().forEach(parameter -> to.accept(parameter.value()));
@@ -114,7 +116,12 @@ public final class PlanTree {
     private static void index(Plan.IndexScan scan, Consumer<Expr> to) {
         scan.keys().forEach(key -> key.expressions().forEach(to));
         scan.range().forEach(bound -> bound.expressions().forEach(to));
+        visit(scan.entries().filter(), to);
         visit(scan.filter(), to);
+        var bitmap = scan.entries().bitmap();
+        if (bitmap != null) {
+            index(bitmap, to);
+        }
     }
 
     private static void modify(Plan.Modify modify, Consumer<Expr> to) {

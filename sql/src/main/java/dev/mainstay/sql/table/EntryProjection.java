@@ -1,0 +1,73 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.plan.EntryColumns;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.row.KeyDecoder;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Decodes the columns that a scan wants from an entry of a secondary index. The columns that the
+/// entry lacks are null. Belongs to one thread.
+final class EntryProjection {
+
+    private final int rows;
+    private final KeyDecoder.Source source = new KeyDecoder.Source();
+    private final KeyColumns ofIndex;
+    private final KeyColumns ofRowKey;
+
+    /// The position of the row's key in the output, or -1.
+    private final int rowKeyPosition;
+
+    private final @Nullable Object[] output;
+
+    /// The leading columns of a key, each with its position in the output or -1.
+    private record KeyColumns(List<EntryColumns.Column> columns, int[] targets) {}
+
+    /// @param rows the table's storage number
+    EntryProjection(EntryColumns available, int rows, int[] wanted) {
+        this.rows = rows;
+        output = new @Nullable Object[wanted.length];
+        ofIndex = columns(available.ofIndex(), wanted);
+        ofRowKey = columns(available.ofRowKey(), wanted);
+        rowKeyPosition = Arrays.stream(wanted).boxed().toList().indexOf(Plan.ROW_KEY);
+    }
+
+    private static KeyColumns columns(List<EntryColumns.Column> columns, int[] wanted) {
+        int[] targets = new int[columns.size()];
+        Arrays.fill(targets, -1);
+        int count = 0;
+        for (int i = 0; i < wanted.length; i++) {
+            int position = EntryColumns.position(columns, wanted[i]);
+            if (position >= 0) {
+                targets[position] = i;
+                count = Math.max(count, position + 1);
+            }
+        }
+        return new KeyColumns(columns, Arrays.copyOf(targets, count));
+    }
+
+    /// Decodes an entry. The returned array is reused for the next entry.
+    @Nullable Object[] of(byte[] key, byte[] value, int offset) {
+        decode(key, ofIndex);
+        if (ofRowKey.targets.length > 0 || rowKeyPosition >= 0) {
+            var rowKey = IndexKeys.rowKey(rows, key, value, offset);
+            decode(rowKey, ofRowKey);
+            if (rowKeyPosition >= 0) {
+                output[rowKeyPosition] = rowKey;
+            }
+        }
+        return output;
+    }
+
+    private void decode(byte[] key, KeyColumns leading) {
+        source.begin(key, TableLayout.PREFIX_BYTES);
+        for (int i = 0; i < leading.targets.length; i++) {
+            var column = leading.columns.get(i);
+            var value = source.column(column.decoder(), column.isDescending());
+            if (leading.targets[i] >= 0) {
+                output[leading.targets[i]] = value;
+            }
+        }
+    }
+}
