@@ -11,6 +11,10 @@ final class Aggregates {
     private final Source source;
     private final Expressions expressions;
 
+    /// Whether a window already tells rows apart by their position. Rows that are alike may stand
+    /// in another order in a second such window, so the pairs of results would be undefined.
+    private boolean hasPositionalWindow;
+
     Aggregates(Dice dice, Source source) {
         this.dice = dice;
         this.source = source;
@@ -75,7 +79,7 @@ final class Aggregates {
         var partition = dice.percent(55) ? "partition by " + expressions.any().sql() : "";
         var key = expressions.any();
         var order = partition + " order by " + key.sql() + Grammar.pick(dice, "direction");
-        if (dice.percent(50)) {
+        if (dice.percent(50) || (hasPositionalWindow && source.mayHaveRowsAlike())) {
             return switch (dice.below(6)) {
                 case 0 -> commutative(" over (" + partition + ")");
                 case 1 ->
@@ -96,6 +100,7 @@ final class Aggregates {
                                 " over (" + order + frame("range", rangeOffset(key.type())) + ")");
             };
         }
+        hasPositionalWindow = true;
         var total = new ArrayList<>(List.of(order));
         source.identity()
                 .forEach(column -> total.add(column.sql() + ", " + column.sql() + "::text"));

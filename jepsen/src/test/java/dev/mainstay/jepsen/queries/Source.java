@@ -29,6 +29,11 @@ record Source(String sql, List<Column> columns, List<Column> identity, List<Tabl
         return new Source(sql, columns, columns, List.of());
     }
 
+    /// Returns false if the ids of tables tell all rows apart.
+    boolean mayHaveRowsAlike() {
+        return identity.stream().anyMatch(column -> !column.sql().endsWith(".id"));
+    }
+
     Source join(String joined, Source right) {
         return new Source(
                 joined,
