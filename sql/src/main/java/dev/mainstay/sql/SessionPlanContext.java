@@ -15,6 +15,9 @@ import dev.mainstay.sql.plan.Statistics;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.routine.SqlFunctionInliner;
 import dev.mainstay.sql.type.PgArray;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Gives the planner a session's catalog, statistics and settings, and folds constants for it.
@@ -30,6 +33,10 @@ final class SessionPlanContext implements PlanContext {
     private final @Nullable SqlFunctionInliner inliner;
     private final @Nullable Object[] arguments;
     private boolean hasSkewedColumn;
+
+    /// The statistics by table. Every estimate needs them, and asking the store for a table's size
+    /// is slow.
+    private final Map<Integer, Optional<Statistics.Table>> known = new HashMap<>();
 
     /// Creates a context that inlines no functions, for a plan whose privileges nobody checks
     /// later.
@@ -86,8 +93,13 @@ final class SessionPlanContext implements PlanContext {
 
     @Override
     public Statistics statistics() {
+        return oid -> known.computeIfAbsent(oid, this::sized).orElse(null);
+    }
+
+    private Optional<Statistics.Table> sized(int oid) {
         var analyzed = new CatalogStatistics(catalog());
-        return new SizedStatistics(analyzed, catalog(), new Sizes());
+        return Optional.ofNullable(
+                new SizedStatistics(analyzed, catalog(), new Sizes()).table(oid));
     }
 
     private final class Sizes implements SizedStatistics.Sizes {

@@ -184,4 +184,12 @@ class EarlyStopTest {
                                         + " u.id"))
                 .doesNotContain("posts");
     }
+
+    @Test
+    void subqueryInTheConditionOfAnOuterJoin_becomesASemiJoin() {
+        check(
+                "posts_author_idx",
+                "select v.name from users u left join users v on v.id = u.score and v.id in (select"
+                        + " author from posts) where u.id < 4");
+    }
 }

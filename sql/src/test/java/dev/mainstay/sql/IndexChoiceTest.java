@@ -29,7 +29,7 @@ create function is_one(a int, b bigint) returns bool language sql as 'select a =
 create function later(n int) returns table (id bigint, s text) stable language sql
     as 'select id, s from t where id > n';
 create index on t (a, b desc); create index on t (at); create index on t (day);
-create index on t (f); create index on t (s); create index on t (loud(s));
+create index on t (f); create index on t (s); create index t_loud_idx on t (loud(s));
 create index on t (gone); create index on t (ip); create index on t (kind);
 create index unfinished on t (b) where state <> 'done';
 create index on t ((b / 40));
@@ -246,7 +246,12 @@ analyze t
     }
 
     @Test
-    void enumLabelInAText_isEstimated() {
+    void valuesInTexts_areEstimated() {
+        assertThat(
+                        plan(
+                                "select * from t where at > '2999-01-01'::text::timestamp order by"
+                                        + " id limit 1"))
+                .contains("t_at_idx");
         assertThat(
                         ask(
                                 "explain select * from t where state in ('new'::text::state,"
@@ -278,5 +283,13 @@ analyze t
         ask("create function slow(int) returns bool language plpgsql as 'begin return true; end'");
         assertThat(plan("select * from t where slow(b) and b + 1 = 2"))
                 .contains("= 2) AND slow(b)");
+    }
+
+    @Test
+    void varcharColumnsAndDomains_areTreatedLikeTheirBaseTypes() {
+        assertThat(ask("select n_distinct from pg_stats where tablename = 't' and attname = 's'"))
+                .startsWith("-1\n");
+        ask("create domain amount as int; create table d (v amount primary key)");
+        assertThat(plan("select max(v) from d")).contains("Index Scan Backward");
     }
 }

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
@@ -87,7 +89,17 @@ final class JoinTreeBuilder {
                     : new SemiJoinConversion(level, this)
                             .attach(both, scope, condition, isNullable);
         }
-        if (condition != null) {
+        if (condition != null
+                && kind != Query.JoinKind.FULL
+                && ExprTree.contains(condition, Expr.SubLink.class::isInstance)) {
+            // A condition on the nullable side alone is a filter of that side.
+            var conversion = new SemiJoinConversion(level, this);
+            if (nullsRight) {
+                right = conversion.joins(right, scope, condition, true, conditions);
+            } else {
+                left = conversion.joins(left, scope, condition, true, conditions);
+            }
+        } else if (condition != null) {
             conditions.add(new JoinTree.Condition(scope, condition));
         }
         return kind == Query.JoinKind.RIGHT

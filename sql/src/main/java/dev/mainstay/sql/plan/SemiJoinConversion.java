@@ -24,6 +24,18 @@ final class SemiJoinConversion {
     /// Applies the condition to the tree, as joins where possible.
     JoinTree attach(JoinTree tree, NameScope scope, Expr condition, boolean isNullable) {
         var rest = new ArrayList<JoinTree.Condition>();
+        var joined = joins(tree, scope, condition, isNullable, rest);
+        return rest.isEmpty() ? joined : new JoinTree.Inner(List.of(joined), rest);
+    }
+
+    /// Applies the parts of the condition that become joins and reference only the tree, and adds
+    /// the other parts to `rest`.
+    JoinTree joins(
+            JoinTree tree,
+            NameScope scope,
+            Expr condition,
+            boolean isNullable,
+            List<JoinTree.Condition> rest) {
         var joined = tree;
         for (var part : decisive(parts(condition, new ArrayList<>()))) {
             var join = part instanceof Expr.Const ? null : join(joined, scope, part, isNullable);
@@ -33,7 +45,7 @@ final class SemiJoinConversion {
                 joined = join;
             }
         }
-        return rest.isEmpty() ? joined : new JoinTree.Inner(List.of(joined), rest);
+        return joined;
     }
 
     /// Reduces the conjuncts to FALSE if one is constantly false, so that the others cannot raise

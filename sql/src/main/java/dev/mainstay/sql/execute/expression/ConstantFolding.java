@@ -32,16 +32,16 @@ public final class ConstantFolding {
         return evaluate(expression, execution);
     }
 
-    /// Like [#fold], but also evaluates `now()`, enum labels and what is computed from them, as
-    /// PostgreSQL's `estimate_expression_value` does. Returns null for a value that causes an
-    /// error.
+    /// Like [#fold], but also evaluates `now()`, casts of texts to times or enums, and what is
+    /// computed from them, as PostgreSQL's `estimate_expression_value` does. Returns null for a
+    /// value that causes an error.
     public static Expr.@Nullable Const estimate(Expr expression, Execution execution) {
         if (ExprTree.contains(
                 expression,
                 part ->
                         !isFixed(part, execution)
                                 && !isStableTime(part)
-                                && !isEnumCast(part, execution))) {
+                                && !isStableInput(part, execution))) {
             return null;
         }
         try {
@@ -54,9 +54,11 @@ public final class ConstantFolding {
         }
     }
 
-    private static boolean isEnumCast(Expr expression, Execution execution) {
+    private static boolean isStableInput(Expr expression, Execution execution) {
         return expression instanceof Expr.CoerceViaText cast
-                && execution.type(cast.type()).kind() == TypeKind.ENUM
+                && (TIMES.contains(cast.type())
+                        || cast.type() == Oids.INTERVAL
+                        || execution.type(cast.type()).kind() == TypeKind.ENUM)
                 && BuiltInProcedures.isTextFixed(execution.type(cast.argument().type()), "out");
     }
 
