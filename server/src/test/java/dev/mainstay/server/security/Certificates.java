@@ -1,37 +1,52 @@
 package dev.mainstay.server.security;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.List;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /// An authority and the certificates that it signs, as PEM files in a folder: `ca.crt`, and for
 /// each name a `.crt` and a `.key`. All are for 127.0.0.1.
+///
+/// They stand for an operator's own certificates, so [CertificateIssuer] does not make them, and
+/// they have none of its extensions.
 public final class Certificates {
 
-    private static final String PASSWORD = "secret";
+    private static final Duration DAY = Duration.ofDays(1);
 
     private final Path folder;
-    private final Path store;
+    private final KeyPair authority = newKeys();
 
     public Certificates(Path folder) {
         this.folder = folder;
-        if (!folder.toFile().isDirectory() && !folder.toFile().mkdirs()) {
-            throw new IllegalStateException("cannot make " + folder);
-        }
-        this.store = folder.resolve("store.p12");
-        make("ca", List.of("-ext", "bc:c"));
+        write("ca", authority, Extension.basicConstraints, new BasicConstraints(true));
     }
 
     /// Signed by the authority.
     public Tls.Pems issue(String name) {
-        make(name, List.of("-signer", "ca", "-ext", "san=ip:127.0.0.1,dns:localhost"));
+        var hosts =
+                new GeneralName[] {
+                    new GeneralName(GeneralName.iPAddress, "127.0.0.1"),
+                    new GeneralName(GeneralName.dNSName, "localhost")
+                };
+        write(name, newKeys(), Extension.subjectAlternativeName, new GeneralNames(hosts));
         return new Tls.Pems(file(name + ".crt"), file(name + ".key"), file("ca.crt"));
     }
 
@@ -39,50 +54,36 @@ public final class Certificates {
         return folder.resolve(name);
     }
 
-    private void make(String name, List<String> options) {
-        var command =
-                new ArrayList<>(
-                        List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "keytool")
-                                        .toString(),
-                                "-J-XX:TieredStopAtLevel=1",
-                                "-J-XX:+UseSerialGC",
-                                "-genkeypair",
-                                "-keystore",
-                                store.toString(),
-                                "-storepass",
-                                PASSWORD,
-                                "-alias",
-                                name,
-                                "-dname",
-                                "CN=" + name,
-                                "-keyalg",
-                                "EC"));
-        command.addAll(options);
+    private static KeyPair newKeys() {
         try {
-            var tool = new ProcessBuilder(command).redirectErrorStream(true).start();
-            var said = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (tool.waitFor() != 0) {
-                throw new IllegalStateException(said);
-            }
-            write(name);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (GeneralSecurityException | InterruptedException e) {
+            return KeyPairGenerator.getInstance("EC").generateKeyPair();
+        } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private void write(String name) throws IOException, GeneralSecurityException {
-        var keys = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
-        var key = keys.getKey(name, PASSWORD.toCharArray());
-        Files.writeString(
-                file(name + ".crt"), pem("CERTIFICATE", keys.getCertificate(name).getEncoded()));
-        Files.writeString(file(name + ".key"), pem("PRIVATE KEY", key.getEncoded()));
-    }
-
-    private static String pem(String type, byte[] content) {
-        return "-----BEGIN %s-----\n%s\n-----END %s-----\n"
-                .formatted(type, Base64.getMimeEncoder().encodeToString(content), type);
+    private void write(
+            String name, KeyPair keys, ASN1ObjectIdentifier extension, ASN1Encodable value) {
+        var now = Instant.now();
+        try {
+            var certificate =
+                    new JcaX509v3CertificateBuilder(
+                                    new X500Principal("CN=ca"),
+                                    new BigInteger(64, new SecureRandom()),
+                                    Date.from(now.minus(DAY)),
+                                    Date.from(now.plus(DAY.multipliedBy(90))),
+                                    new X500Principal("CN=" + name),
+                                    keys.getPublic())
+                            .addExtension(extension, false, value)
+                            .build(
+                                    new JcaContentSignerBuilder("SHA384withECDSA")
+                                            .build(authority.getPrivate()));
+            Files.createDirectories(folder);
+            Files.writeString(
+                    file(name + ".crt"), PemFiles.text("CERTIFICATE", certificate.getEncoded()));
+            Files.writeString(file(name + ".key"), PemFiles.text(keys.getPrivate()));
+        } catch (IOException | OperatorCreationException e) {
+            throw new IllegalStateException(e);
+        }
     }
 }
