@@ -31,4 +31,10 @@ public final class Clusters {
     public static KvCluster start() throws IOException {
         return start(System.getProperty(PRODUCT, "mainstay"), 3);
     }
+
+    /// Like [#start()], but see [MainstayCluster#startCalm].
+    public static KvCluster startCalm() throws IOException {
+        var product = System.getProperty(PRODUCT, "mainstay");
+        return product.equals("mainstay") ? MainstayCluster.startCalm(3) : start(product, 3);
+    }
 }

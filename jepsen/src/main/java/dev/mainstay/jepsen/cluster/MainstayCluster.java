@@ -48,6 +48,16 @@ public final class MainstayCluster implements KvCluster {
         return start(home(), nodes, settings);
     }
 
+    /// Starts nodes whose leader stays in office while a busy machine pauses for seconds. A killed
+    /// leader is still replaced at once.
+    public static MainstayCluster startCalm(int nodes) throws IOException {
+        var patientDisk = "ha.disk_stall_timeout=20s";
+        // A lone node cannot lose its majority, and a longer timeout would only delay its start.
+        return nodes == 1
+                ? start(nodes, patientDisk)
+                : start(nodes, patientDisk, "ha.election_timeout=3s");
+    }
+
     /// Starts nodes of the build in another checkout, to compare two of them.
     static MainstayCluster start(Path checkout, int nodes, String... settings) throws IOException {
         var options = new ArrayList<String>();

@@ -10,7 +10,7 @@ import java.util.List;
 final class Pauses {
 
     private static final String FAMILY = "pause";
-    private static final Duration STOPPING = Duration.ofSeconds(2);
+    private static final Duration STOPPING = Duration.ofSeconds(20);
 
     private Pauses() {}
 

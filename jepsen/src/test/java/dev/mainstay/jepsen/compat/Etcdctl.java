@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.compat;
 
+import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.KvCluster;
 import dev.mainstay.jepsen.cluster.NodeStatus;
@@ -107,7 +108,13 @@ final class Etcdctl {
     }
 
     private NodeStatus standingOfFollower() {
-        return NodeStatus.of(cluster.endpoint(cluster.follower())).orElseThrow();
+        var endpoint = cluster.endpoint(cluster.follower());
+        var found = new ArrayList<NodeStatus>();
+        Await.until(
+                "the follower answers",
+                STEP,
+                () -> NodeStatus.of(endpoint).map(found::add).orElse(false));
+        return found.getFirst();
     }
 
     private static String leaseId(String answer) throws IOException {

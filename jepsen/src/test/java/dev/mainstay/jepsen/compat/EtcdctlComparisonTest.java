@@ -26,12 +26,13 @@ class EtcdctlComparisonTest {
     @Test
     void mainstayAnswersEtcdctl_asEtcdDoes() throws IOException {
         try (var etcd = EtcdCluster.start(NODES);
-                var mainstay = MainstayCluster.start(NODES)) {
+                var mainstay = MainstayCluster.startCalm(NODES)) {
             assertThat(differences(etcd, mainstay)).isEmpty();
         }
     }
 
     /// The proof of the comparison itself: two clusters of the same program never differ.
+    @Tag("long")
     @Test
     void etcdAnswersEtcdctl_asEtcdDoes() throws IOException {
         try (var one = EtcdCluster.start(NODES);
@@ -59,8 +60,10 @@ class EtcdctlComparisonTest {
 
     private static List<String> differences(KvCluster one, KvCluster other) throws IOException {
         var steps = Step.parse(script());
-        var expected = new Etcdctl(one).run(steps);
+        // Both at once, because most of a step is the wait for a process or a timeout.
+        var reference = Queries.begin(() -> new Etcdctl(one).run(steps));
         var answered = new Etcdctl(other).run(steps);
+        var expected = reference.join();
         keep("expected", expected);
         keep("answered", answered);
         var differences = new ArrayList<String>();

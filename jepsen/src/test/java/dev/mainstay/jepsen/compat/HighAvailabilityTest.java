@@ -65,7 +65,7 @@ class HighAvailabilityTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
-        cluster = MainstayCluster.start(ALL.size());
+        cluster = MainstayCluster.startCalm(ALL.size());
         seekers = new Seekers(cluster, folder);
         eventually(() -> write("create table if not exists note (n int)"));
     }

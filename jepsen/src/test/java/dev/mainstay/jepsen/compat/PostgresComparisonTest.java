@@ -57,7 +57,7 @@ class PostgresComparisonTest {
                 assertThat(differences(postgres.port(0), running, isChecked)).isEmpty();
                 return;
             }
-            try (var mainstay = MainstayCluster.start(1)) {
+            try (var mainstay = MainstayCluster.startCalm(1)) {
                 assertThat(differences(postgres.port(0), mainstay.sqlPort(0), isChecked)).isEmpty();
             }
         }

@@ -57,7 +57,7 @@ class SqlProgramsTest {
         postgres = PostgresServers.start(0, "fsync=off");
         var running = Integer.getInteger("sql.port");
         if (running == null) {
-            mainstay = MainstayCluster.start(1);
+            mainstay = MainstayCluster.startCalm(1);
         }
         port = mainstay == null ? running : mainstay.sqlPort(0);
         assertThat(psql(port, "schema.sql")).isEqualTo(psql(postgres.port(0), "schema.sql"));

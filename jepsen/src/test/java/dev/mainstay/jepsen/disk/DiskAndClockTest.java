@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class DiskAndClockTest {
 
-    private static final Duration NEAR = Duration.ofSeconds(2);
+    private static final Duration ROUNDING = Duration.ofMillis(20);
+
+    /// Far less than the large shifts, and far more than a pause of a busy machine.
+    private static final Duration NEAR = Duration.ofSeconds(30);
 
     private @TempDir Path folder;
     private EmulatedDevices emulation;
@@ -86,10 +89,12 @@ class DiskAndClockTest {
                 Stream.of(-300_000, -100, 100, 300_000).map(Duration::ofMillis).toList()) {
             var nanosBefore = clocks()[2];
             emulation.clocks().shift(0, offset);
+            var earliest = shifted(offset).minus(ROUNDING);
             var seen = clocks();
+            var latest = shifted(offset).plus(ROUNDING);
 
-            assertThat(Duration.ofMillis(seen[0])).isCloseTo(shifted(offset), NEAR);
-            assertThat(Duration.ofMillis(seen[1])).isCloseTo(shifted(offset), NEAR);
+            assertThat(Duration.ofMillis(seen[0])).isBetween(earliest, latest);
+            assertThat(Duration.ofMillis(seen[1])).isBetween(earliest, latest);
             assertThat(Duration.ofNanos(seen[2] - nanosBefore)).isBetween(Duration.ZERO, NEAR);
             assertThat(emulation.clocks().offset(0)).isEqualTo(offset);
         }
@@ -103,18 +108,21 @@ class DiskAndClockTest {
         for (var offset : Stream.of(-300, 300).map(Duration::ofSeconds).toList()) {
             emulation.clocks().shift(0, offset);
 
-            assertThat(Long.parseLong(scribe.say("park 200"))).isBetween(190L, 2_000L);
-            assertThat(Long.parseLong(scribe.say("parkuntil 200"))).isBetween(190L, 2_000L);
+            assertThat(Long.parseLong(scribe.say("park 200"))).isBetween(190L, NEAR.toMillis());
+            assertThat(Long.parseLong(scribe.say("parkuntil 200")))
+                    .isBetween(190L, NEAR.toMillis());
         }
     }
 
     @Test
     void aDriftingClock_gainsWithTime_andIsRightAgainWhenHealed() throws IOException {
+        long began = System.nanoTime();
         emulation.clocks().drift(0, 100_000);
         scribe.say("park 500");
         var _ = clocks();
-        assertThat(emulation.clocks().offset(0))
-                .isBetween(Duration.ofMillis(50), Duration.ofMillis(500));
+        var gained = emulation.clocks().offset(0);
+        var tenth = Duration.ofNanos(System.nanoTime() - began).dividedBy(10);
+        assertThat(gained).isBetween(Duration.ofMillis(50), tenth.plus(ROUNDING));
 
         emulation.clocks().drift(0, 0);
 

@@ -84,7 +84,7 @@ class RudeClientTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = Clusters.start();
+        cluster = Clusters.startCalm();
         var started = new ArrayList<NodeProcess>();
         for (var node = 0; node < cluster.size(); node++) {
             started.add(cluster.process(node));

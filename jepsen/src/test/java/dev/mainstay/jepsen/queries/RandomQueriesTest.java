@@ -44,7 +44,7 @@ class RandomQueriesTest {
         var postgresPort = Integer.getInteger("postgres.port");
         var mainstayPort = Integer.getInteger("sql.port");
         try (var postgres = postgresPort == null ? PostgresServers.start(0, "fsync=off") : null;
-                var mainstay = mainstayPort == null ? MainstayCluster.start(1) : null;
+                var mainstay = mainstayPort == null ? MainstayCluster.startCalm(1) : null;
                 var servers =
                         new Servers(
                                 postgres == null ? postgresPort : postgres.port(0),

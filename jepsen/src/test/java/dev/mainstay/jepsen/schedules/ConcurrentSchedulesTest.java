@@ -105,7 +105,7 @@ class ConcurrentSchedulesTest {
         if (System.getProperty("schedules.mainstay") != null) {
             return running("schedules.mainstay");
         }
-        var cluster = closedLater(MainstayCluster.start(3));
+        var cluster = closedLater(MainstayCluster.startCalm(3));
         var ports = IntStream.range(0, cluster.size()).mapToObj(cluster::sqlPort).toList();
         return closedLater(new SqlNodes(ports, "postgres"));
     }
