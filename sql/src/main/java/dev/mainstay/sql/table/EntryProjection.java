@@ -49,19 +49,19 @@ final class EntryProjection {
 
     /// Decodes an entry. The returned array is reused for the next entry.
     @Nullable Object[] of(byte[] key, byte[] value, int offset) {
-        decode(key, ofIndex);
-        if (ofRowKey.targets.length > 0 || rowKeyPosition >= 0) {
-            var rowKey = IndexKeys.rowKey(rows, key, value, offset);
-            decode(rowKey, ofRowKey);
-            if (rowKeyPosition >= 0) {
-                output[rowKeyPosition] = rowKey;
-            }
+        source.begin(key, TableLayout.PREFIX_BYTES);
+        decode(ofIndex);
+        if (ofRowKey.targets.length > 0) {
+            IndexKeys.beginAtRowKey(source, key, value, offset);
+            decode(ofRowKey);
+        }
+        if (rowKeyPosition >= 0) {
+            output[rowKeyPosition] = IndexKeys.rowKey(rows, key, value, offset);
         }
         return output;
     }
 
-    private void decode(byte[] key, KeyColumns leading) {
-        source.begin(key, TableLayout.PREFIX_BYTES);
+    private void decode(KeyColumns leading) {
         for (int i = 0; i < leading.targets.length; i++) {
             var column = leading.columns.get(i);
             var value = source.column(column.decoder(), column.isDescending());

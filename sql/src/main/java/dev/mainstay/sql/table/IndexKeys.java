@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.row.KeyDecoder;
 import dev.mainstay.sql.row.KeyEncoder;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -153,6 +154,15 @@ public class IndexKeys {
             sink.raw(key, key.length - length, length);
         }
         return sink.toByteArray();
+    }
+
+    /// Moves `source` to the first column of the key of the row that an entry points to.
+    static void beginAtRowKey(KeyDecoder.Source source, byte[] key, byte[] value, int offset) {
+        if (value[offset] == IN_VALUE) {
+            source.begin(value, offset + 1);
+        } else {
+            source.begin(key, key.length - rowKeyLength(value, offset));
+        }
     }
 
     /// Returns how many bytes at the end of an entry's key are the row's key. The entry must not be
