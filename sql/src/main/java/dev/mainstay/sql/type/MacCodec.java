@@ -1,9 +1,28 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import java.math.BigInteger;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// macaddr and macaddr8: six or eight bytes, held as a `Long`, the first byte highest.
 final class MacCodec implements Codec {
+
+    /// The forms of a macaddr, in the order in which PostgreSQL tries them.
+    private static final List<Pattern> FORMS =
+            Stream.of(
+                            "x:x:x:x:x:x",
+                            "x-x-x-x-x-x",
+                            "222:222",
+                            "222-222",
+                            "22.22.22",
+                            "22-22-22",
+                            "222222")
+                    .map(MacCodec::form)
+                    .toList();
 
     private final int size;
 
@@ -17,7 +36,10 @@ final class MacCodec implements Codec {
 
     @Override
     public Object parse(String text, int typmod, Formats formats) {
-        var word = size == 6 ? withZeros(Ascii.trim(text)) : Ascii.trim(text);
+        if (size == 6) {
+            return parseSix(text);
+        }
+        var word = Ascii.trim(text);
         long value = 0;
         int digits = 0;
         char separator = 0;
@@ -43,27 +65,44 @@ final class MacCodec implements Codec {
         if (group == 0 || (digits != 2 * size && digits != 12)) {
             throw InputErrors.invalidSyntax(type(), text);
         }
-        return size == 8 && digits == 12 ? widen(value) : value;
+        return digits == 12 ? widen(value) : value;
     }
 
-    /// Checks the grouping of a macaddr and pads single digits. It may have six groups of one byte
-    /// (no dots), three groups (no colons), or one or two groups (no dots). Returns an invalid text
-    /// otherwise.
-    private static String withZeros(String text) {
-        if (text.indexOf(':') >= 0 && text.indexOf('-') >= 0) {
-            return "";
-        }
-        var parts = ValueLimit.split(text, "[:.-]");
-        if (parts.length == 6 && text.indexOf('.') < 0) {
-            var all = new StringBuilder();
-            for (var part : parts) {
-                all.append(part.length() == 1 ? "0" : "").append(part);
-                all.append(part.length() > 2 ? "?" : "");
+    private static long parseSix(String text) {
+        for (var form : FORMS) {
+            var match = form.matcher(text);
+            if (!match.matches()) {
+                continue;
             }
-            return all.toString();
+            long value = 0;
+            for (int i = 1; i <= 6; i++) {
+                var octet = new BigInteger(match.group(i).replaceFirst("0[xX]", "0"), 16);
+                if (octet.signum() < 0 || octet.bitLength() > Byte.SIZE) {
+                    throw new SqlException(
+                            SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+                            "invalid octet value in \"macaddr\" value: \"" + text + "\"");
+                }
+                value = value << 8 | octet.intValue();
+            }
+            return value;
         }
-        char refused = parts.length == 3 ? ':' : '.';
-        return parts.length <= 3 && text.indexOf(refused) < 0 ? text : "";
+        throw InputErrors.invalidSyntax("macaddr", text);
+    }
+
+    /// Compiles a form in which `x` is a number as C's `sscanf` reads it for `%x`, and `2` for
+    /// `%2x`.
+    private static Pattern form(String form) {
+        var regex = new StringBuilder();
+        for (int i = 0; i < form.length(); i++) {
+            char c = form.charAt(i);
+            regex.append(
+                    switch (c) {
+                        case 'x' -> "\\s*+([-+]?+(?:0[xX])?+\\p{XDigit}{1,16}+)";
+                        case '2' -> "\\s*+((?>[-+]\\p{XDigit}|\\p{XDigit}{1,2}))";
+                        default -> "\\" + c;
+                    });
+        }
+        return Pattern.compile(regex + "\\s*+");
     }
 
     /// Converts a macaddr to a macaddr8 by inserting FF FE in the middle.
