@@ -5,8 +5,8 @@
 ///
 /// Start at [CatalogView] for reading, [CatalogEditor] for writing, and [Relation].
 ///
-/// - Descriptors: [CatalogObject], [Relation], [Routine], [UserType], [Extension], [Comment],
-///   [TableStatistics], [ObjectAddress], [DerivedOids].
+/// - Descriptors: [CatalogObject], [Relation], [StoredSql], [Routine], [UserType], [Extension],
+///   [Comment], [TableStatistics], [ObjectAddress], [DerivedOids].
 /// - Roles and privileges: [Grants], [DefaultGrants], [RoleMembership], [RoleSettings],
 ///   [Privileges], [StoredRoles].
 /// - Snapshots: [CatalogStore], [SessionCatalog], [CatalogSnapshot], [CatalogContents],

@@ -2,6 +2,7 @@ package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Index;
+import dev.mainstay.sql.catalog.StoredSql;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,7 +20,7 @@ public final class IndexColumns {
                     free(
                             expression == null
                                     ? table.column(part.column()).name()
-                                    : ofExpression(expression),
+                                    : ofExpression(StoredSql.withoutBindings(expression)),
                             names));
         }
         for (int included : index.included()) {

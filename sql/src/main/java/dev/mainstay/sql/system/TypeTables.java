@@ -3,6 +3,7 @@ package dev.mainstay.sql.system;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.catalog.StoredSql;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.PgType;
@@ -91,13 +92,8 @@ final class TypeTables {
         var grants = catalog.grants(BuiltInObjects.CLASS_TYPE, type.oid(), 0);
         request.add(
                 cells.text(text)
-                        .text(text == null ? null : withoutBindings(text))
+                        .text(text == null ? null : StoredSql.withoutBindings(text))
                         .value(AclItems.array(Privileges.texts(grants, catalog))));
-    }
-
-    /// Returns stored SQL without the comments that bind its calls to functions.
-    private static String withoutBindings(String stored) {
-        return stored.replaceAll("/\\*oid \\d+\\*/\\(", "(");
     }
 
     private static int owner(CatalogView catalog, PgType type) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan.explain;
 
+import dev.mainstay.sql.catalog.StoredSql;
 import dev.mainstay.sql.plan.LikePrefix;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
@@ -84,6 +85,6 @@ final class IndexConditions {
         var part = plan.index().parts().get(place);
         return part.column() > 0
                 ? ExplainColumns.quoted(plan.table().column(part.column()).name())
-                : String.valueOf(part.expression());
+                : StoredSql.withoutBindings(String.valueOf(part.expression()));
     }
 }
