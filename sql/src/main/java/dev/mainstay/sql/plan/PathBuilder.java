@@ -187,7 +187,7 @@ final class PathBuilder {
             conditions.removeAll(new HashSet<>(use.exact()));
             conditions.removeAll(new HashSet<>(use.entries().filters()));
         }
-        var filter = Filters.of(conditions, resolver(layout, null));
+        var filter = condition(conditions, resolver(layout, null));
         int[] columns = attributes(layout);
         return new PlanDraft(
                 use == null
@@ -233,7 +233,7 @@ final class PathBuilder {
         int[] key = {Plan.ROW_KEY};
         return new EntryUse(
                 use.isIndexOnly(),
-                Filters.of(use.filters(), resolver(new RowLayout(table.columns), null)),
+                condition(use.filters(), resolver(new RowLayout(table.columns), null)),
                 second == null
                         ? null
                         : index(
@@ -284,7 +284,7 @@ final class PathBuilder {
                 table.alias(),
                 attributes(layout),
                 pins,
-                Filters.of(conditions, resolver(layout, null)),
+                condition(conditions, resolver(layout, null)),
                 path.cost());
     }
 
@@ -294,6 +294,10 @@ final class PathBuilder {
             attributes[i] = ((Expr.Var) layout.columns().get(i)).attribute();
         }
         return attributes;
+    }
+
+    private @Nullable Expr condition(List<Clause> clauses, SlotResolver resolver) {
+        return Filters.of(clauses, resolver, level.planning.context.catalog());
     }
 
     /// Builds the scan of a subquery or function: its own plan, its whole-row columns, and a
@@ -346,7 +350,7 @@ final class PathBuilder {
     }
 
     private PlanDraft filtered(PlanDraft step, List<Clause> filters, Plan.Cost cost) {
-        var condition = Filters.of(filters, resolver(step.layout(), null));
+        var condition = condition(filters, resolver(step.layout(), null));
         return condition == null ? step : step.with(new Plan.Filter(step.plan(), condition, cost));
     }
 
@@ -356,7 +360,7 @@ final class PathBuilder {
         around = loop;
         var right = build(path.right());
         around = loop.outer;
-        var condition = Filters.of(path.on(), resolver(left.layout(), right.layout()));
+        var condition = condition(path.on(), resolver(left.layout(), right.layout()));
         var plan =
                 new Plan.NestedLoop(
                         kind(path),
@@ -413,7 +417,7 @@ final class PathBuilder {
                         leftKeys,
                         rightKeys,
                         equalities,
-                        Filters.of(rest, resolver(left.layout(), right.layout())),
+                        condition(rest, resolver(left.layout(), right.layout())),
                         false,
                         path.cost());
         return joined(path, plan, left, right);
@@ -434,7 +438,7 @@ final class PathBuilder {
                         right.plan(),
                         ExprTree.keys(leftKeys, resolver(left.layout(), null)),
                         resolver(right.layout(), null).all(rightKeys),
-                        Filters.of(rest, resolver(left.layout(), right.layout())),
+                        condition(rest, resolver(left.layout(), right.layout())),
                         path.cost());
         return joined(path, plan, left, right);
     }
