@@ -129,7 +129,7 @@ final class PrivateRange {
     /// Returns the size of a full run. The smaller size still gets a log entry of its own, which a
     /// run needs to become a file.
     private int runBytes() {
-        return pipeline != null && pipeline.isYielding() ? host.runBytes / 3 : host.runBytes;
+        return pipeline == null || pipeline.isYielding() ? host.runBytes / 3 : host.runBytes;
     }
 
     private static boolean isFull(SortedRun.Builder run, byte[] key, byte[] value, int bytesMax) {

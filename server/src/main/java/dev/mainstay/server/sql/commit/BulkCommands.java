@@ -15,10 +15,14 @@ import java.util.function.LongConsumer;
 /// While other transactions commit, only one command is in flight, so that a short transaction
 /// waits for one large command at most.
 final class BulkCommands implements ReplicatedStore.Pipeline {
-    private static final int IN_FLIGHT_MAX = 3;
+    private static final int IN_FLIGHT_MAX = 2;
 
     /// For how many commands the pipeline yields after another transaction has committed.
-    private static final int YIELDING_COMMANDS = 16;
+    private static final int YIELDING_COMMANDS = 64;
+
+    /// The pipeline also yields for its first commands, from whose verdicts it learns whether
+    /// others commit.
+    private static final int FIRST_COMMANDS = 3;
 
     private final Gateway gateway;
     private final LongConsumer pacing;
@@ -29,7 +33,7 @@ final class BulkCommands implements ReplicatedStore.Pipeline {
     private long revision;
 
     /// For how many more verdicts the pipeline yields.
-    private int yielding;
+    private int yielding = FIRST_COMMANDS;
 
     private record InFlight(RetriedCommand command, Consumer<Verdict> check) {}
 

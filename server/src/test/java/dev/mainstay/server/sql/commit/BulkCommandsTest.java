@@ -55,18 +55,20 @@ class BulkCommandsTest {
     }
 
     @Test
-    void commands_arePacedAndPipelined() {
-        send(1);
-        send(2);
-        send(3);
-        assertThat(verdicts).isEmpty();
-        send(4);
-        assertThat(verdicts).hasSize(1);
+    void commands_arePaced_andPipelinedAfterTheFirstFew() {
+        for (int id = 1; id <= 4; id++) {
+            send(id);
+            assertThat(verdicts).hasSize(id - 1);
+        }
+        send(5);
+        assertThat(verdicts).hasSize(3);
+        send(6);
+        assertThat(verdicts).hasSize(4);
 
         bulk.finish();
 
-        assertThat(verdicts).hasSize(4);
-        assertThat(paced).containsExactly(100L, 200L, 300L, 400L);
+        assertThat(verdicts).hasSize(6);
+        assertThat(paced).containsExactly(100L, 200L, 300L, 400L, 500L, 600L);
     }
 
     @Test
@@ -106,8 +108,8 @@ class BulkCommandsTest {
 
     @Test
     void aSingleCommitOfAnotherTransaction_leavesOneCommandInFlight() {
-        for (long revision : new long[] {5, 6, 8}) {
-            assertThat(bulk.isYielding()).isFalse();
+        for (long revision : new long[] {3, 4, 5, 6, 8}) {
+            assertThat(bulk.isYielding()).isEqualTo(revision <= 5);
             next = new Verdict.Committed(revision, true);
             send(revision);
             bulk.finish();
@@ -117,6 +119,6 @@ class BulkCommandsTest {
         send(10);
 
         assertThat(bulk.isYielding()).isTrue();
-        assertThat(verdicts).hasSize(4);
+        assertThat(verdicts).hasSize(6);
     }
 }
