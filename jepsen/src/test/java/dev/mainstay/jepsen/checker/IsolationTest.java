@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -181,6 +182,7 @@ class IsolationTest {
     }
 
     @Test
+    @Tag("long")
     void aHundredThousandTransactions_onAHundredKeys_areJudged() {
         var random = new SplittableRandom(1);
         var history = new AppendSimulation(random, Mode.SERIAL, 0.01).run(100_000, 100);
@@ -192,6 +194,7 @@ class IsolationTest {
     }
 
     @Test
+    @Tag("long")
     void aHundredThousandTransactionsWithSkew_areJudged() {
         var random = new SplittableRandom(1);
         var history = new AppendSimulation(random, Mode.SNAPSHOT, 0.01).run(100_000, 100);

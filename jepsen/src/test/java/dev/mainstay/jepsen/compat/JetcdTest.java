@@ -123,6 +123,7 @@ class JetcdTest {
     }
 
     @Test
+    @Tag("long")
     void aLeaseKeptAliveOutlivesTheLeader_andEndsWhenRevoked() throws Exception {
         var leases = client.getLeaseClient();
         var lease = get(leases.grant(TTL_SECONDS)).getID();

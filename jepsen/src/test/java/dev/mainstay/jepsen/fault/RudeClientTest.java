@@ -281,6 +281,7 @@ class RudeClientTest {
 
     /// What they were sent and do not take is more than a node's native memory.
     @Test
+    @Tag("long")
     void hundredsOfWatchesThatAreNeverRead_holdUpNeitherWritersNorReaders() {
         var first = putTogether("many/", 10);
         for (var i = 0; i < 3; i++) {

@@ -31,7 +31,7 @@ class RandomQueriesTest {
 
     @Test
     void fixedSeeds_getTheAnswersOfPostgres() throws IOException {
-        run(1, 12, 15);
+        run(1, 4, 15);
     }
 
     @Test

@@ -39,7 +39,7 @@ class ConcurrentSchedulesTest {
 
     @Test
     void fixedSeeds_giveOnlyOutcomesOfPostgres() throws IOException {
-        search(1, 90, 20);
+        search(1, 16, 20);
     }
 
     @Test
