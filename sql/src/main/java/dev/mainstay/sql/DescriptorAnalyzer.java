@@ -7,7 +7,6 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.plan.PlanContext;
 import dev.mainstay.sql.plan.RowRuleReader;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
