@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 /// | `queries.shrink` | the seconds that may be spent on making a finding small |
 /// | `sql.port`, `postgres.port`, `postgres.database` | servers that run already |
 ///
-/// Findings are also written to `target/query-findings.sql`, and tolerated errors to
-/// `target/query-errors.sql`.
+/// Each finding is printed at once. At the end, all are written to `target/query-findings.sql`, and
+/// tolerated errors to `target/query-errors.sql`.
 @Tag("blackbox")
 class RandomQueriesTest {
 
@@ -67,7 +67,9 @@ class RandomQueriesTest {
         long seed = first;
         System.out.println("first seed: " + first);
         do {
-            new Round(seed++, servers, tally, shrinkTime).run().ifPresent(findings::add);
+            var finding = new Round(seed++, servers, tally, shrinkTime).run();
+            finding.ifPresent(findings::add);
+            finding.ifPresent(System.out::println);
         } while (seed - first < rounds
                 && System.nanoTime() - deadline < 0
                 && findings.size() < MAX_FINDINGS);
