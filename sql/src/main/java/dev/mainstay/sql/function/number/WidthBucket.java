@@ -8,11 +8,12 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Numeric;
-import java.math.BigDecimal;
-import java.math.RoundingMode;
 
 /// `width_bucket`: finds which of `count` equal buckets between two bounds holds a number. Numbers
 /// outside the bounds get 0 or `count + 1`. The bounds may be in either order.
+///
+/// The arithmetic is PostgreSQL 15's, step by step, because its rounding decides the bucket of a
+/// number close to a border. So a number just inside the upper bound may get `count + 1` too.
 public final class WidthBucket {
 
     private WidthBucket() {}
@@ -63,11 +64,12 @@ public final class WidthBucket {
         if (lower < upper ? operand >= upper : operand <= upper) {
             return above(count);
         }
-        double part =
-                Double.isInfinite(upper - lower)
-                        ? (operand / 2 - lower / 2) / (upper / 2 - lower / 2)
-                        : (operand - lower) / (upper - lower);
-        // The quotient may round up to 1, which would give a bucket beyond the last.
+        double bucket = count * (operand - lower) / (upper - lower) + 1;
+        if (bucket < Integer.MAX_VALUE + 1.0) {
+            return (int) bucket;
+        }
+        // PostgreSQL 15 converts the overflow to a meaningless integer.
+        double part = (operand / 2 - lower / 2) / (upper / 2 - lower / 2);
         return Math.min((int) (count * part), count - 1) + 1;
     }
 
@@ -86,12 +88,8 @@ public final class WidthBucket {
         if (Integer.signum(operand.compareTo(upper)) * order <= 0) {
             return above(count);
         }
-        var from = lower.toBigDecimal();
-        return operand.toBigDecimal()
-                        .subtract(from)
-                        .multiply(BigDecimal.valueOf(count))
-                        .divide(upper.toBigDecimal().subtract(from), 0, RoundingMode.FLOOR)
-                        .intValue()
-                + 1;
+        var passed =
+                operand.subtract(lower).multiply(Numeric.of(count)).divide(upper.subtract(lower));
+        return above(passed.toBigDecimal().intValue());
     }
 }
