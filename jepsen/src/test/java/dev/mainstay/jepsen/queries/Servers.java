@@ -54,8 +54,11 @@ final class Servers implements AutoCloseable {
         isInTransaction = false;
         both("reset all");
         run(postgres, Statement.command("set jit = off; set max_parallel_workers_per_gather = 0"));
+        // A timeout here would look like a finding in the round's first statement.
+        both("set statement_timeout = 0");
         both("drop schema if exists random_queries cascade");
         both("create schema random_queries");
+        both("reset statement_timeout");
     }
 
     Outcome compare(Statement statement) {
