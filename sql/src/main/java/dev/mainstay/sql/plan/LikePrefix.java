@@ -5,7 +5,10 @@ import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.IndexCondition.PatternSyntax;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
+import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Oids;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -21,6 +24,8 @@ public final class LikePrefix {
 
     static final Set<Integer> PADDED_FAMILIES = Set.of(426, 2097);
 
+    private static final int BYTEA_FAMILY = 428;
+
     /// A regular expression with one group around everything, as from SIMILAR TO or psql.
     private static final Pattern WRAPPED = Pattern.compile("\\^\\((?:\\?:)?([^()|]*)\\)\\$");
 
@@ -30,9 +35,17 @@ public final class LikePrefix {
     record Match(Expr text, IndexCondition.Prefix condition) {
         /// Returns whether an index of this operator family sorts the texts as the match sees them.
         boolean suits(int family) {
-            return (condition.isPadded() ? PADDED_FAMILIES : TEXT_FAMILIES).contains(family);
+            return condition.syntax() == PatternSyntax.BINARY_LIKE
+                    ? family == BYTEA_FAMILY
+                    : (condition.isPadded() ? PADDED_FAMILIES : TEXT_FAMILIES).contains(family);
         }
     }
+
+    /// The values that begin with a prefix.
+    ///
+    /// @param length the prefix's characters or bytes
+    /// @param end exclusive; null if no value is greater than all that have the prefix
+    public record Bounds(int length, Expr.Const begin, Expr.@Nullable Const end) {}
 
     /// Returns null unless the condition is a match with a pattern that may have a fixed prefix.
     static @Nullable Match of(Expr condition) {
@@ -45,6 +58,9 @@ public final class LikePrefix {
             return null;
         }
         var operator = BuiltInOperators.get(call.operator());
+        if (operator.name().equals("~~") && operator.right() == Oids.BYTEA) {
+            return of(PatternSyntax.BINARY_LIKE, call.arguments(), false);
+        }
         var syntax =
                 switch (operator.name()) {
                     case "~~" -> PatternSyntax.LIKE;
@@ -63,17 +79,39 @@ public final class LikePrefix {
             PatternSyntax syntax, List<Expr> arguments, boolean isPadded) {
         var condition = new IndexCondition.Prefix(syntax, arguments.getLast(), isPadded);
         return arguments.getLast() instanceof Expr.Const known
-                        && known.value() instanceof String pattern
-                        && prefix(condition, pattern).isEmpty()
+                        && known.value() != null
+                        && bounds(condition, known.value()).length() == 0
                 ? null
                 : new Match(arguments.getFirst(), condition);
     }
 
+    /// Returns the range in which the key of every matching value lies.
+    public static Bounds bounds(IndexCondition.Prefix condition, Object pattern) {
+        if (pattern instanceof Bytes bytes) {
+            var prefix = prefix(condition, new String(bytes.bytes(), StandardCharsets.ISO_8859_1));
+            return binaryBounds(prefix.getBytes(StandardCharsets.ISO_8859_1));
+        }
+        var prefix = prefix(condition, (String) pattern);
+        var end = upperBound(prefix);
+        return new Bounds(prefix.length(), text(prefix), end == null ? null : text(end));
+    }
+
+    private static Bounds binaryBounds(byte[] prefix) {
+        for (int last = prefix.length - 1; last >= 0; last--) {
+            if (prefix[last] != (byte) 0xFF) {
+                var end = Arrays.copyOf(prefix, last + 1);
+                end[last]++;
+                return new Bounds(prefix.length, binary(prefix), binary(end));
+            }
+        }
+        return new Bounds(prefix.length, binary(prefix), null);
+    }
+
     /// Returns a text that the key of every matching value begins with. It may be empty.
-    public static String prefix(IndexCondition.Prefix condition, String pattern) {
+    private static String prefix(IndexCondition.Prefix condition, String pattern) {
         var prefix =
                 switch (condition.syntax()) {
-                    case LIKE -> ofLike(pattern);
+                    case LIKE, BINARY_LIKE -> ofLike(pattern);
                     case ILIKE -> caseless(ofLike(pattern));
                     case REGEX -> ofRegex(pattern);
                     case CASELESS_REGEX -> caseless(ofRegex(pattern));
@@ -176,7 +214,7 @@ public final class LikePrefix {
 
     /// Returns the smallest text, by code points, that is greater than all texts with this prefix,
     /// or null if there is none.
-    public static @Nullable String upperBound(String prefix) {
+    private static @Nullable String upperBound(String prefix) {
         for (int end = prefix.length(); end > 0; ) {
             int last = prefix.codePointBefore(end);
             int start = end - Character.charCount(last);
@@ -191,5 +229,9 @@ public final class LikePrefix {
 
     static Expr.Const text(String value) {
         return new Expr.Const(Oids.TEXT, -1, value, 0);
+    }
+
+    private static Expr.Const binary(byte[] value) {
+        return new Expr.Const(Oids.BYTEA, -1, Bytes.wrap(value), 0);
     }
 }

@@ -5,6 +5,7 @@ import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.query.RowCompareKind;
+import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import java.util.HashMap;
@@ -177,23 +178,25 @@ final class Selectivity {
         var match = LikePrefix.of(condition);
         if (match == null
                 || !(match.condition().pattern() instanceof Expr.Const known)
-                || !(known.value() instanceof String pattern)) {
+                || known.value() == null) {
             return DEFAULT_MATCH;
         }
-        var prefix = LikePrefix.prefix(match.condition(), pattern);
-        var end = LikePrefix.upperBound(prefix);
-        var from = estimates.range(match.text(), LikePrefix.text(prefix), true, false);
+        var bounds = LikePrefix.bounds(match.condition(), known.value());
+        var from = estimates.range(match.text(), bounds.begin(), true, false);
         var to =
-                end == null
+                bounds.end() == null
                         ? null
-                        : estimates.range(match.text(), LikePrefix.text(end), true, false);
+                        : estimates.range(match.text(), bounds.end(), true, false);
         if (from == null || to == null) {
             return DEFAULT_MATCH;
         }
-        double prefixed =
-                Math.max(to - from, estimates.equal(match.text(), LikePrefix.text(prefix)));
+        double prefixed = Math.max(to - from, estimates.equal(match.text(), bounds.begin()));
+        int length =
+                known.value() instanceof Bytes bytes
+                        ? bytes.length()
+                        : ((String) known.value()).length();
         // What follows the prefix, other than a final `%`, rejects some more rows.
-        return pattern.length() > prefix.length() + 1 ? prefixed * DEFAULT_RANGE : prefixed;
+        return length > bounds.length() + 1 ? prefixed * DEFAULT_RANGE : prefixed;
     }
 
     private double equal(Expr left, Expr right) {

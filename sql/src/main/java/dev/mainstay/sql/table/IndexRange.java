@@ -6,6 +6,7 @@ import dev.mainstay.sql.plan.LikePrefix;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.IndexCondition.Operand;
 import dev.mainstay.sql.plan.tree.IndexCondition.Strategy;
+import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Zone;
@@ -51,7 +52,7 @@ record IndexRange(byte[] begin, byte[] end) {
                 case IndexCondition.RowComparison c -> compared(c.strategy(), c.operands(), values);
                 case IndexCondition.NullTest _ -> keys.nonNullRange();
                 case IndexCondition.Prefix c ->
-                        prefixed(LikePrefix.prefix(c, (String) Objects.requireNonNull(values[0])));
+                        prefixed(LikePrefix.bounds(c, Objects.requireNonNull(values[0])));
             };
         }
 
@@ -107,17 +108,16 @@ record IndexRange(byte[] begin, byte[] end) {
             return side(sink, isLower, isInclusive);
         }
 
-        private IndexRange prefixed(String prefix) {
-            var range = side(encoded(prefix), true, true);
-            var end = LikePrefix.upperBound(prefix);
-            return end == null || prefix.isEmpty()
-                    ? keys.nonNullRange()
-                    : range.intersect(side(encoded(end), false, false));
+        private IndexRange prefixed(LikePrefix.Bounds bounds) {
+            var range = side(encoded(bounds.begin()), true, true);
+            return bounds.end() == null
+                    ? range
+                    : range.intersect(side(encoded(bounds.end()), false, false));
         }
 
-        private KeyBuilder encoded(String value) {
+        private KeyBuilder encoded(Expr.Const bound) {
             var sink = new KeyBuilder();
-            keys.column(sink, position, value);
+            keys.column(sink, position, bound.value());
             return sink;
         }
 

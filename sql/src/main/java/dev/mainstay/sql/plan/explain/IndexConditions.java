@@ -5,7 +5,6 @@ import dev.mainstay.sql.plan.LikePrefix;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,16 +59,14 @@ final class IndexConditions {
     }
 
     private void addPrefix(String key, IndexCondition.Prefix condition) {
-        if (!(condition.pattern() instanceof Expr.Const known
-                && known.value() instanceof String pattern)) {
+        if (!(condition.pattern() instanceof Expr.Const known && known.value() != null)) {
             add(key, "^@", "prefix of " + values.of(condition.pattern()));
             return;
         }
-        var prefix = LikePrefix.prefix(condition, pattern);
-        add(key, ">=", values.of(new Expr.Const(Oids.TEXT, -1, prefix, 0)));
-        var end = LikePrefix.upperBound(prefix);
-        if (end != null) {
-            add(key, "<", values.of(new Expr.Const(Oids.TEXT, -1, end, 0)));
+        var bounds = LikePrefix.bounds(condition, known.value());
+        add(key, ">=", values.of(bounds.begin()));
+        if (bounds.end() != null) {
+            add(key, "<", values.of(bounds.end()));
         }
     }
 

@@ -66,7 +66,9 @@ public sealed interface IndexCondition {
         ILIKE,
         REGEX,
         CASELESS_REGEX,
-        STARTS_WITH
+        STARTS_WITH,
+        /// LIKE on `bytea`.
+        BINARY_LIKE
     }
 
     /// Returns the expressions that the scan evaluates.
