@@ -17,7 +17,8 @@ final class SubPlanPlanner {
     /// An EXISTS that costs less for each outer row is not worth a hash table.
     private static final double HASHED_EXISTS_COST_MIN = 2;
 
-    /// The hash table of an EXISTS cannot spill, so it is only for so many estimated rows.
+    /// The hash table of an EXISTS is slow once it spills, so it is only for so many estimated
+    /// rows.
     private static final double HASHED_EXISTS_ROWS_MAX = 200_000;
 
     /// The share of its rows that ANY or ALL is expected to read, as in PostgreSQL.

@@ -1,9 +1,8 @@
 package dev.mainstay.sql.execute.expression;
 
 import dev.mainstay.sql.execute.Evaluator;
-import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.store.HashableEquality;
-import dev.mainstay.sql.execute.store.KeyTable;
+import dev.mainstay.sql.execute.store.KeySet;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
@@ -14,23 +13,25 @@ import org.jspecify.annotations.Nullable;
 /// Evaluates `x IN (select …)` and `(x, y) IN (select …)` by a hash table of the subquery's rows.
 final class HashedSubPlan implements Evaluator {
 
+    /// The multiple of `work_mem` that stays on the heap. It is larger than that of a hash join,
+    /// because a spilled key costs a read for each lookup.
+    private static final int WORK_FACTOR = 8;
+
     private final SubPlanRows rows;
-    private final StatementMemory memory;
     private final Evaluator[] keys;
     private final PlaceholderEvaluator subqueryRow = new PlaceholderEvaluator();
     private final Evaluator[] columns;
-    private final KeyTable table;
+    private final KeySet table;
 
     /// The rows that contain a NULL, which can make the result NULL.
-    private final KeyTable withNulls;
+    private final KeySet withNulls;
 
     private final @Nullable Object[] key;
-    private long reserved;
 
     private HashedSubPlan(Expr.SubPlan subPlan, List<Pair> pairs, ExpressionCompiler compiler) {
         int count = pairs.size();
         rows = new SubPlanRows(subPlan, compiler);
-        memory = compiler.execution.memory();
+
         keys = new Evaluator[count];
         columns = new Evaluator[count];
         var equalities = new HashableEquality[count];
@@ -40,8 +41,11 @@ final class HashedSubPlan implements Evaluator {
             columns[i] = compiler.compileTest(subqueryRow, pairs.get(i).column());
             equalities[i] = pairs.get(i).equality();
         }
-        table = new KeyTable(equalities);
-        withNulls = new KeyTable(equalities);
+        long limit = WORK_FACTOR * compiler.execution.memory().work();
+        table = new KeySet(equalities, limit);
+        withNulls = new KeySet(equalities, limit);
+        compiler.execution.onClose(table::close);
+        compiler.execution.onClose(withNulls::close);
     }
 
     /// `value = column`, where `column` is a column of the subquery or a cast of one.
@@ -82,7 +86,7 @@ final class HashedSubPlan implements Evaluator {
         if (rows.isStale(left, right)) {
             fill();
         }
-        if (table.size() == 0 && withNulls.size() == 0) {
+        if (table.isEmpty() && withNulls.isEmpty()) {
             return false;
         }
         boolean hasNull = false;
@@ -90,18 +94,16 @@ final class HashedSubPlan implements Evaluator {
             key[i] = keys[i].value(left, right);
             hasNull |= key[i] == null;
         }
-        if (!hasNull && table.find(key) >= 0) {
+        if (!hasNull && table.contains(key)) {
             return true;
         }
-        boolean isUnknown = withNulls.mayHave(key) || (hasNull && table.mayHave(key));
+        boolean isUnknown = withNulls.mayContain(key) || (hasNull && table.mayContain(key));
         return isUnknown ? null : false;
     }
 
     private void fill() {
-        memory.release(reserved);
-        reserved = 0;
-        table.clear();
-        withNulls.clear();
+        table.close();
+        withNulls.close();
         var found = rows.begin();
         @Nullable Object[] values = new @Nullable Object[columns.length];
         for (var row = found.next(); row != null; row = found.next()) {
@@ -112,9 +114,6 @@ final class HashedSubPlan implements Evaluator {
                 hasNull |= values[i] == null;
             }
             (hasNull ? withNulls : table).add(values);
-            long bytes = table.bytes() + withNulls.bytes();
-            memory.reserve(bytes - reserved);
-            reserved = bytes;
         }
     }
 }

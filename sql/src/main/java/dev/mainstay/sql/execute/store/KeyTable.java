@@ -62,7 +62,7 @@ public final class KeyTable {
 
     public int find(@Nullable Object[] key, int hash) {
         for (int i = buckets[hash & (buckets.length - 1)]; i != 0; i = next[i - 1]) {
-            if (hashes[i - 1] == hash && isEqual((i - 1) * width, key)) {
+            if (hashes[i - 1] == hash && isEqual(values, (i - 1) * width, key)) {
                 return i - 1;
             }
         }
@@ -106,16 +106,17 @@ public final class KeyTable {
     /// Returns whether some key equals this one in all columns where neither is NULL.
     public boolean mayHave(@Nullable Object[] key) {
         for (int number = 0; number < size; number++) {
-            if (mayEqual(number * width, key)) {
+            if (mayEqual(values, number * width, key)) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean mayEqual(int start, @Nullable Object[] key) {
+    /// Like [#mayHave], for the one key that begins at `start` in `keys`.
+    boolean mayEqual(@Nullable Object[] keys, int start, @Nullable Object[] key) {
         for (int i = 0; i < equalities.length; i++) {
-            var x = values[start + i];
+            var x = keys[start + i];
             var y = key[i];
             if (x != null && y != null && !equalities[i].isEqual(x, y)) {
                 return false;
@@ -124,9 +125,13 @@ public final class KeyTable {
         return true;
     }
 
-    private boolean isEqual(int start, @Nullable Object[] key) {
+    boolean areSame(@Nullable Object[] a, @Nullable Object[] b) {
+        return isEqual(a, 0, b);
+    }
+
+    private boolean isEqual(@Nullable Object[] keys, int start, @Nullable Object[] key) {
         for (int i = 0; i < equalities.length; i++) {
-            if (!HashableEquality.areSame(equalities[i], values[start + i], key[i])) {
+            if (!HashableEquality.areSame(equalities[i], keys[start + i], key[i])) {
                 return false;
             }
         }
