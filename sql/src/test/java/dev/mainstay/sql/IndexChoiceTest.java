@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.script.Server;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ create index on t (a, b desc); create index on t (at); create index on t (day);
 create index on t (f); create index on t (s); create index t_loud_idx on t (loud(s));
 create index on t (gone); create index on t (ip); create index on t (kind);
 create index unfinished on t (b) where state <> 'done';
-create index on t ((b / 40));
+create index on t ((b / 40)); create index on t (int4send(b));
 analyze t
 
 """);
@@ -100,6 +101,7 @@ analyze t
                 "s ^@ 's77'",
                 "starts_with(s, 's77')",
                 "s similar to 's77%'",
+                "int4send(b) like '\\x000007'::bytea || '%'",
                 "s like current_user || '%'",
                 "ip << '10.0.1.0/30'",
                 "kind in ('rare', 'other')",
@@ -291,5 +293,15 @@ analyze t
                 .startsWith("-1\n");
         ask("create domain amount as int; create table d (v amount primary key)");
         assertThat(plan("select max(v) from d")).contains("Index Scan Backward");
+    }
+
+    @Test
+    void existsComparedWithABoolean_becomesAJoin() {
+        var exists = "exists (select from t u where u.b = t.id and u.id = 5)";
+        for (var form : List.of("(%s) = true", "(%s) is true", "not (not %s)", "(%s) = false")) {
+            assertThat(plan("select * from t where " + form.formatted(exists)))
+                    .as(form)
+                    .doesNotContain("SubPlan");
+        }
     }
 }

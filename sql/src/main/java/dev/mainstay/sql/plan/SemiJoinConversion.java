@@ -2,6 +2,7 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ final class SemiJoinConversion {
             List<JoinTree.Condition> rest) {
         var joined = tree;
         for (var part : decisive(parts(condition, new ArrayList<>()))) {
-            var join = part instanceof Expr.Const ? null : join(joined, scope, part, isNullable);
+            var join = join(joined, scope, part, true, isNullable);
             if (join == null) {
                 rest.add(new JoinTree.Condition(scope, part));
             } else {
@@ -71,16 +72,27 @@ final class SemiJoinConversion {
         return to;
     }
 
+    /// Looks through NOT, `= true`, IS FALSE and their like, which query builders write.
+    ///
+    /// @param wanted the value that `condition` must have; NULL is neither value
     private @Nullable JoinTree join(
-            JoinTree left, NameScope scope, Expr condition, boolean isNullable) {
-        boolean isNegated = condition instanceof Expr.Bool e && e.kind() == Expr.BoolKind.NOT;
-        var inner = isNegated ? ((Expr.Bool) condition).arguments().getFirst() : condition;
-        if (!(inner instanceof Expr.SubLink link)) {
-            return null;
-        }
-        return switch (link.kind()) {
-            case EXISTS -> exists(left, scope, link.query(), isNegated, isNullable);
-            case ANY -> isNegated ? null : any(left, scope, link, isNullable);
+            JoinTree left, NameScope scope, Expr condition, boolean wanted, boolean isNullable) {
+        return switch (condition) {
+            case Expr.SubLink link when link.kind() == Expr.SubLinkKind.EXISTS ->
+                    exists(left, scope, link.query(), !wanted, isNullable);
+            case Expr.SubLink link when link.kind() == Expr.SubLinkKind.ANY && wanted ->
+                    any(left, scope, link, isNullable);
+            case Expr.Bool e when e.kind() == Expr.BoolKind.NOT ->
+                    join(left, scope, e.arguments().getFirst(), !wanted, isNullable);
+            case Expr.OperatorCall e
+                    when e.kind() == OperatorForm.PLAIN
+                            && e.operator() == Simplifier.BOOL_EQUAL
+                            && e.arguments().getLast() instanceof Expr.Const known
+                            && known.value() instanceof Boolean value ->
+                    join(left, scope, e.arguments().getFirst(), value == wanted, isNullable);
+            case Expr.BooleanTest(var argument, Boolean value, boolean isNot, _)
+                    when value != null && wanted != isNot ->
+                    join(left, scope, argument, value, isNullable);
             default -> null;
         };
     }

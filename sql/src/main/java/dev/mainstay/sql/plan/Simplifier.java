@@ -21,7 +21,7 @@ final class Simplifier {
     private static final Expr.Const UNKNOWN = new Expr.Const(Oids.BOOL, -1, null, 0);
 
     private static final int BOOL_UNEQUAL = 85;
-    private static final int BOOL_EQUAL = 91;
+    static final int BOOL_EQUAL = 91;
 
     private Simplifier() {}
 
