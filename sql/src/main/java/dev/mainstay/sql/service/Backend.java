@@ -50,7 +50,7 @@ public interface Backend {
     /// @param what the refused action, such as `create temporary table`
     void checkNotRestricted(String what);
 
-    /// Whether an open cursor or portal of this session reads the relation.
+    /// Whether an open cursor, portal or FOR loop of this session reads the relation.
     boolean hasCursorOn(int relation);
 
     /// Whether the session is read-only because another node leads.

@@ -16,6 +16,8 @@ import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionSnapshots;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,10 @@ final class SessionContext {
     final Cancellation cancellation;
     final NamedStatements statements = new NamedStatements();
     final Portals portals = new Portals();
+
+    /// The queries of the FOR loops that are running in functions, the innermost last.
+    final List<SuspendedQuery> loops = new ArrayList<>(0);
+
     final Progress progress = new Progress();
     final SessionCatalog catalog;
     final SessionEnv env;

@@ -6,13 +6,11 @@ import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.function.RowColumn;
 import dev.mainstay.sql.routine.CallStack;
 import dev.mainstay.sql.routine.EmbeddedSql;
 import dev.mainstay.sql.routine.RoutineHost;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +23,6 @@ final class SessionRoutineHost implements RoutineHost {
     private final StatementDispatcher dispatcher;
     private int savepoints;
     private long numbers;
-
-    /// The queries whose rows have not all been read yet.
-    private final List<SuspendedQuery> open = new ArrayList<>();
 
     SessionRoutineHost(
             SessionContext context, StatementCompiler compiler, StatementDispatcher dispatcher) {
@@ -80,7 +75,10 @@ final class SessionRoutineHost implements RoutineHost {
         if (running.columns() == null) {
             return new StatementResult(null, running.rows(), running.isCounted(), isChange);
         }
-        var rows = isLasting ? kept(running.rows()) : running.rows();
+        var rows = running.rows();
+        if (isLasting) {
+            rows = new SuspendedQuery(rows, context, plan, !canEndTransaction());
+        }
         return new StatementResult(ready.columns, rows, running.isCounted(), isChange);
     }
 
@@ -89,13 +87,10 @@ final class SessionRoutineHost implements RoutineHost {
         context.beginStatement(false);
     }
 
-    private SuspendedQuery kept(Rows rows) {
-        var kept = SuspendedQuery.of(rows, context.transaction());
-        open.removeIf(SuspendedQuery::isOver);
-        if (!kept.isOver()) {
-            open.add(kept);
-        }
-        return kept;
+    private boolean canEndTransaction() {
+        return !context.isInFunction()
+                && !context.isInMultiStatementQuery
+                && context.block.state() == TransactionBlock.State.IMPLICIT;
     }
 
     private Ready ready(EmbeddedSql command, Bindings bindings) {
@@ -180,16 +175,11 @@ final class SessionRoutineHost implements RoutineHost {
                             + (isCommit ? "commit" : "roll back")
                             + " while a subtransaction is active");
         }
-        if (context.isInFunction()
-                || context.isInMultiStatementQuery
-                || context.block.state() != TransactionBlock.State.IMPLICIT) {
+        if (!canEndTransaction()) {
             throw new SqlException(
                     SqlState.INVALID_TRANSACTION_TERMINATION, "invalid transaction termination");
         }
-        for (var answer : open) {
-            answer.readAll();
-        }
-        open.clear();
+        List.copyOf(context.loops).forEach(SuspendedQuery::readAll);
         context.endInside(isCommit);
     }
 }

@@ -473,6 +473,7 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public boolean hasCursorOn(int relation) {
-        return context.portals.isAnyReading(relation);
+        return context.portals.isAnyReading(relation)
+                || context.loops.stream().anyMatch(loop -> loop.reads(relation));
     }
 }

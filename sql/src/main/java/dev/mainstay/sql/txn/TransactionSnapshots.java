@@ -14,6 +14,10 @@ public final class TransactionSnapshots {
     public record Outer(StatementSnapshot seen, boolean isKept) {}
 
     private final List<StatementSnapshot> kept = new ArrayList<>();
+
+    /// Those of the kept snapshots that only a loop over a query needs; see [#lend].
+    private final List<StatementSnapshot> lent = new ArrayList<>(0);
+
     private @Nullable StatementSnapshot current;
 
     /// Whether the current view must outlive the current statement.
@@ -133,11 +137,35 @@ public final class TransactionSnapshots {
     /// Returns the current snapshot and keeps it until the transaction ends, for a portal that
     /// continues later with [#resume].
     public StatementSnapshot keep() {
+        var snapshot = lend();
+        lent.removeIf(one -> one.view().equals(snapshot.view()));
+        return snapshot;
+    }
+
+    /// Like [#keep], but only until [#giveBack]. The caller must give the snapshot back before the
+    /// function that it runs in returns.
+    public StatementSnapshot lend() {
         if (!isKept) {
             kept.add(current());
+            lent.add(current());
             isKept = true;
+            return current();
         }
-        return current();
+        // A copy, because [#giveBack] must not take it for the loan of an enclosing loop.
+        return new StatementSnapshot(current().view(), current().command());
+    }
+
+    /// Ends a [#lend]. The view closes unless a portal or the current statement needs it.
+    @SuppressWarnings("ReferenceEquality") // an equal snapshot may be that of an enclosing loop
+    public void giveBack(StatementSnapshot snapshot) {
+        if (lent.removeIf(one -> one == snapshot)) {
+            kept.remove(kept.lastIndexOf(snapshot));
+            if (current != null && current.view() == snapshot.view()) {
+                isKept = false;
+            } else {
+                snapshot.view().close();
+            }
+        }
     }
 
     public void resume(StatementSnapshot snapshot) {
@@ -181,6 +209,7 @@ public final class TransactionSnapshots {
         closeCurrent();
         kept.forEach(one -> one.view().close());
         kept.clear();
+        lent.clear();
         sinceNanos = 0;
         current = null;
     }
