@@ -304,4 +304,15 @@ analyze t
                     .doesNotContain("SubPlan");
         }
     }
+
+    @Test
+    void batchesByCtid_readOnlyTheirRows() {
+        var batch = "select ctid from t where a = 5 limit 10";
+        for (var form : List.of("in (%s)", "= any (array(%s))")) {
+            assertThat(plan("delete from t where ctid " + form.formatted(batch)))
+                    .as(form)
+                    .contains("Tid Scan on t")
+                    .doesNotContain("Seq Scan on t\n");
+        }
+    }
 }

@@ -44,10 +44,8 @@ public final class ComparisonFunctions {
         addAll(builtins, "array_", "btarraycmp", Oids.INT4_ARRAY);
         addAll(builtins, "record_", "btrecordcmp", Oids.RECORD);
         add(builtins, "enum_", "", "enum_cmp", ComparisonFunctions::enums);
-        for (var type : new String[] {"oid", "tid"}) {
-            builtins.two(type + "larger", (_, a, b) -> isGreater(int8(a), int8(b)) ? a : b)
-                    .two(type + "smaller", (_, a, b) -> isGreater(int8(b), int8(a)) ? a : b);
-        }
+        addExtremes(builtins, "oid", Types.get(Oids.OID).codec()::compare);
+        addExtremes(builtins, "tid", Types.get(Oids.TID).codec()::compare);
         for (var type : new String[] {"xid", "cid"}) {
             builtins.two(type + "eq", (_, a, b) -> int8(a) == unsigned(b))
                     .two(type + "neq", (_, a, b) -> int8(a) != unsigned(b));
@@ -70,8 +68,9 @@ public final class ComparisonFunctions {
         return Arrays.equals(codec.encode(row(a)), codec.encode(row(b)));
     }
 
-    private static boolean isGreater(long a, long b) {
-        return a > b;
+    private static void addExtremes(Builtins builtins, String type, Order order) {
+        builtins.two(type + "larger", (_, a, b) -> order(order, a, b) > 0 ? a : b)
+                .two(type + "smaller", (_, a, b) -> order(order, a, b) < 0 ? a : b);
     }
 
     private static int enums(Object a, Object b) {

@@ -13,6 +13,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.RowId;
 import dev.mainstay.sql.type.Texts;
 import dev.mainstay.sql.type.TimeTz;
 import dev.mainstay.sql.type.TypeNames;
@@ -33,7 +34,7 @@ record ValueHash(@Nullable Long seed) {
             case Oids.INTERNAL_CHAR -> int4(internalChar((String) value));
             case Oids.BPCHAR -> text(Texts.trimBlanks((String) value));
             case Oids.OIDVECTOR -> oids((PgArray) value);
-            case Oids.TID -> tid((long) value);
+            case Oids.TID -> tid(RowId.number(value));
             case Oids.MACADDR, Oids.MACADDR8 -> bytes(type.codec().encode(value));
             default -> ofValue(type, value);
         };

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.plan.tree.TidLookup;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.RangeEntry;
@@ -183,7 +184,7 @@ final class ColumnEstimates {
         if (known != null && known.distinct() != 0) {
             return distinct(known, rows);
         }
-        if (isUnique(relation, column.attribute())) {
+        if (column.attribute() == TidLookup.CTID || isUnique(relation, column.attribute())) {
             return rows;
         }
         return column.type() == Oids.BOOL ? 2 : Math.min(rows, DEFAULT_DISTINCT);

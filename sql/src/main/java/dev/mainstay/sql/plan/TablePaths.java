@@ -41,6 +41,9 @@ final class TablePaths {
         for (var key : usable) {
             addIndexPaths(table, key);
         }
+        for (var use : TidMatcher.matches(table, table.filters)) {
+            table.paths.add(indexPaths.path(table, use, List.of(), 0, List.of()));
+        }
         if (table.filters.size() > 1) {
             addBitmapPaths(table);
         }
@@ -49,10 +52,9 @@ final class TablePaths {
         var joinClauses = movableClauses(table);
         ors.addForImpliedFilters(joinClauses);
         for (long requiredOuter : combinations(joinClauses, table.bit)) {
-            for (var key : usable) {
-                addParameterizedPath(table, key, joinClauses, requiredOuter);
-            }
-            ors.addParameterized(usableClauses(table, joinClauses, requiredOuter), requiredOuter);
+            var given = usableClauses(table, joinClauses, requiredOuter);
+            addParameterizedPaths(table, usable, given, requiredOuter);
+            ors.addParameterized(given, requiredOuter);
         }
         PathPruning.prune(table.paths);
     }
@@ -182,12 +184,16 @@ final class TablePaths {
         return sets;
     }
 
-    private void addParameterizedPath(
-            BaseTable table, IndexExpressions keys, List<Clause> joinClauses, long requiredOuter) {
-        var given = usableClauses(table, joinClauses, requiredOuter);
+    private void addParameterizedPaths(
+            BaseTable table,
+            List<IndexExpressions> indexes,
+            List<Clause> given,
+            long requiredOuter) {
         var all = new ArrayList<>(table.filters);
         all.addAll(given);
-        for (var use : new IndexMatcher(keys, all).matches()) {
+        var uses = new ArrayList<>(TidMatcher.matches(table, given));
+        indexes.forEach(keys -> uses.addAll(new IndexMatcher(keys, all).matches()));
+        for (var use : uses) {
             long used = 0;
             for (var clause : use.bounding()) {
                 used |= clause.referenced & ~table.bit;

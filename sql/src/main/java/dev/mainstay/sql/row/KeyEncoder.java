@@ -15,6 +15,7 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.RangeCodec;
+import dev.mainstay.sql.type.RowId;
 import dev.mainstay.sql.type.TimeTz;
 import dev.mainstay.sql.type.Types;
 import java.nio.charset.StandardCharsets;
@@ -81,7 +82,8 @@ public interface KeyEncoder {
                     (sink, value) -> sink.int4((Integer) value ^ Integer.MIN_VALUE);
             case Oids.INT8, Oids.TIME, Oids.TIMESTAMP, Oids.TIMESTAMPTZ, Oids.MONEY ->
                     (sink, value) -> sink.int8((Long) value ^ Long.MIN_VALUE);
-            case Oids.XID8, Oids.PG_LSN, Oids.TID, Oids.MACADDR, Oids.MACADDR8 ->
+            case Oids.TID -> (sink, value) -> sink.int8(RowId.number(value));
+            case Oids.XID8, Oids.PG_LSN, Oids.MACADDR, Oids.MACADDR8 ->
                     (sink, value) -> sink.int8((Long) value);
             case Oids.JSONB -> (sink, value) -> JsonbKeys.write(sink, (Json) value);
             case Oids.INET, Oids.CIDR -> (sink, value) -> inet(sink, (Inet) value);

@@ -2,13 +2,16 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.plan.tree.TidLookup;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.row.RowFormat;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.PgRecord;
+import dev.mainstay.sql.type.RowId;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,7 @@ final class ScanProjection {
     private static final int TABLE = -6;
 
     private final TableLayout layout;
+    private final Transaction transaction;
     private final RowFormat codec;
     private final int[] columns;
 
@@ -42,6 +46,7 @@ final class ScanProjection {
         chunks = LargeValues.chunks(transaction);
         isFiltered = column -> filter != null && LargeValues.uses(filter, 0, column);
         this.layout = layout;
+        this.transaction = transaction;
         this.codec = layout.codec();
         this.columns = columns;
         isWide = columns.length > 4;
@@ -100,6 +105,7 @@ final class ScanProjection {
             case WHOLE -> whole(key, value, offset);
             case Plan.ROW_KEY -> key;
             case Plan.ROW_REVISION -> revision;
+            case TidLookup.CTID -> new RowId(Bytes.wrap(key), version(key, revision));
             case XMIN -> {
                 // The commit assigns the revision.
                 if (revision == 0) {
@@ -111,6 +117,14 @@ final class ScanProjection {
             case TABLE -> (long) layout.table().oid();
             default -> throw SqlException.unsupported("this system column");
         };
+    }
+
+    /// A row of a private range gets a revision when it is sent ahead, even while a statement reads
+    /// it. So that revision does not identify the version.
+    private Object version(byte[] key, long revision) {
+        return revision == 0 || transaction.isPrivate(key)
+                ? transaction.snapshots().current()
+                : revision;
     }
 
     private PgRecord whole(byte[] key, byte[] value, int offset) {

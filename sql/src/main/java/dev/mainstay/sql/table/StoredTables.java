@@ -11,6 +11,7 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.plan.tree.TidLookup;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.service.TableActivity.Kind;
@@ -43,6 +44,9 @@ public final class StoredTables implements TableAccess {
     @Override
     public Rows scan(Plan.IndexScan plan, Execution execution) {
         beginScan(plan.table(), execution);
+        if (TidLookup.is(plan)) {
+            return new TidScan(plan, layout(plan.table(), execution), execution);
+        }
         var counts = numbers.counts().of(plan.index().oid());
         counts.add(Kind.SCANS);
         var bitmap = plan.entries().bitmap();

@@ -7,7 +7,7 @@
 ///   [RowNumbers].
 /// - Values outside their rows: [LargeValues], [LargeValueWriter].
 /// - Scans: [TableScan], [IndexScan], [IndexSeeks], [IndexRange], [ScanProjection],
-///   [EntryProjection], [RowBitmap].
+///   [EntryProjection], [RowBitmap], [TidScan].
 /// - Row locks: [LockedRows], [RowLock], [RecheckRun], [PrefetchedRows].
 /// - Writes: [ModifiedRows], [MergedRows], [ViewRows], [ConflictAction], and below them
 ///   [TableWriter].

@@ -338,6 +338,10 @@ public final class Transaction {
         return new WriterLocks(this, store, locks, readSet, this::isOwn);
     }
 
+    public boolean isPrivate(byte[] key) {
+        return privateRanges.contains(key);
+    }
+
     private boolean isOwn(byte[] key) {
         return privateRanges.contains(key) || hasWritten(key);
     }

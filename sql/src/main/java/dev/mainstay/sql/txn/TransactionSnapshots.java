@@ -90,7 +90,7 @@ public final class TransactionSnapshots {
         return current().view().position().lsn();
     }
 
-    StatementSnapshot current() {
+    public StatementSnapshot current() {
         if (isExpired) {
             throw SnapshotTooOld.error();
         }

@@ -106,6 +106,18 @@ final class SystemCodecs {
             return (block & 0xFFFF_FFFFL) << BLOCK_SHIFT | row;
         }
 
+        @Override
+        public int compare(Object a, Object b) {
+            return a instanceof RowId x && b instanceof RowId y
+                    ? x.compareTo(y)
+                    : Long.compare(RowId.number(a), RowId.number(b));
+        }
+
+        @Override
+        public int hash(Object value) {
+            return Long.hashCode(RowId.number(value));
+        }
+
         private static long number(String text, int start, int end) {
             if (start == end) {
                 return 0;
@@ -123,7 +135,7 @@ final class SystemCodecs {
 
         @Override
         public String format(Object value, Formats formats) {
-            long tid = (long) value;
+            long tid = RowId.number(value);
             return "(" + (tid >>> BLOCK_SHIFT) + "," + (tid & 0xFFFF) + ")";
         }
 
@@ -135,7 +147,7 @@ final class SystemCodecs {
 
         @Override
         public byte[] encode(Object value) {
-            long tid = (long) value;
+            long tid = RowId.number(value);
             return ByteBuffer.allocate(6)
                     .putInt((int) (tid >>> BLOCK_SHIFT))
                     .putShort((short) tid)

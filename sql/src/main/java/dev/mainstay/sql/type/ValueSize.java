@@ -28,6 +28,7 @@ public final class ValueSize {
             case String text -> 2 * HEADER + 8 + text.length();
             case Bytes bytes -> 2 * HEADER + bytes.length();
             case byte[] bytes -> HEADER + bytes.length;
+            case RowId id -> OTHER + of(id.key());
             case PgArray array -> OTHER + of(array.elements());
             case PgRecord row -> OTHER + of(row.fields());
             case Json json -> ofJson(json);

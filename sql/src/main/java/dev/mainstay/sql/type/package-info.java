@@ -19,7 +19,7 @@
 /// | numeric | [Numeric] |
 /// | oid, the reg* family, xid, cid | `Long`, 0 to 2³²−1 |
 /// | xid8, pg_lsn (both unsigned), money (in hundredths) | `Long` |
-/// | tid | `Long`, `block << 16 \| row` |
+/// | tid | `Long`, `block << 16 \| row`; [RowId] if it comes from `ctid` |
 /// | text, varchar, bpchar (with its blanks), name, "char", json, xml, cstring, unknown | `String` |
 /// | bytea | [Bytes] |
 /// | bit, varbit | [BitString] |

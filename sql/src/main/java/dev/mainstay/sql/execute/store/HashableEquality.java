@@ -66,6 +66,7 @@ public interface HashableEquality {
         return switch (type) {
             case Oids.ANYARRAY, Oids.RECORD, Oids.ANYENUM -> STRUCTURE;
             case Oids.FLOAT4, Oids.FLOAT8 -> FLOAT;
+            case Oids.TID -> new TidEquality();
             default -> new OfType(Types.get(type));
         };
     }

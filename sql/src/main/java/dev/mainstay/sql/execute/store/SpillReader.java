@@ -5,10 +5,12 @@ import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.RowId;
 import dev.mainstay.sql.type.TimeTz;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,7 @@ final class SpillReader {
             case SpillTag.UUID -> new UUID(fixed(), fixed());
             case SpillTag.INTERVAL -> new Interval((int) signed(), (int) signed(), signed());
             case SpillTag.TIMETZ -> new TimeTz(signed(), (int) signed());
+            case SpillTag.ROW_ID -> new RowId(Bytes.wrap(array()), Objects.requireNonNull(value()));
             case SpillTag.ARRAY -> pgArray();
             case SpillTag.ROW -> pgRecord();
             case SpillTag.CODED ->

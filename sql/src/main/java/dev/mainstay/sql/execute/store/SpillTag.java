@@ -26,5 +26,7 @@ final class SpillTag {
     /// An object that stays on the heap, by its number.
     static final int INTERNED = 17;
 
+    static final int ROW_ID = 18;
+
     private SpillTag() {}
 }

@@ -5,6 +5,7 @@ import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
+import dev.mainstay.sql.type.RowId;
 import dev.mainstay.sql.type.TimeTz;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
@@ -70,6 +71,10 @@ final class SpillWriter {
             case TimeTz(long micros, int west) -> {
                 signed(SpillTag.TIMETZ, micros);
                 signed(west);
+            }
+            case RowId(Bytes key, Object version) -> {
+                array(SpillTag.ROW_ID, key.bytes());
+                value(version);
             }
             case PgArray array -> {
                 one(SpillTag.ARRAY);

@@ -6,6 +6,7 @@ import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.PlanTree;
+import dev.mainstay.sql.plan.tree.TidLookup;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.SetOperator;
@@ -142,7 +143,7 @@ final class ExplainNodeBuilder {
             case Plan.SeqScan p ->
                     on(new ExplainNode("Seq Scan", p), p.table(), p.alias(), p, p.filter())
                             .kind("Node Type", "Seq Scan");
-            case Plan.IndexScan p -> index(p);
+            case Plan.IndexScan p -> TidLookup.is(p) ? tid(p) : index(p);
             case Plan.SystemScan p -> {
                 var relation = catalog.relation(p.relation());
                 var node = new ExplainNode("Seq Scan", p).kind("Node Type", "Seq Scan");
@@ -197,6 +198,12 @@ final class ExplainNodeBuilder {
             node.detail(FILTER, names.over(plan).of(filter));
         }
         return node;
+    }
+
+    private ExplainNode tid(Plan.IndexScan plan) {
+        var node = new ExplainNode("Tid Scan", plan).kind("Node Type", "Tid Scan");
+        node.detail("TID Cond", String.valueOf(new IndexConditions(plan, names).text()));
+        return on(node, plan.table(), plan.alias(), plan, plan.filter());
     }
 
     private ExplainNode index(Plan.IndexScan plan) {

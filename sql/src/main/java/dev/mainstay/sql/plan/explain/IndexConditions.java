@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.StoredSql;
 import dev.mainstay.sql.plan.LikePrefix;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.plan.tree.TidLookup;
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +80,9 @@ final class IndexConditions {
     }
 
     private String key(int place) {
+        if (TidLookup.is(plan)) {
+            return "ctid";
+        }
         var part = plan.index().parts().get(place);
         return part.column() > 0
                 ? ExplainColumns.quoted(plan.table().column(part.column()).name())

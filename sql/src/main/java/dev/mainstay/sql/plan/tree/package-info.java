@@ -1,5 +1,6 @@
 /// The output of the planner and the input of the executor: a [Plan] is an immutable tree of steps.
-/// [PlanTree] walks it. An [IndexCondition] bounds an index scan.
+/// [PlanTree] walks it. An [IndexCondition] bounds an index scan, and [TidLookup] makes a scan by
+/// `ctid` look like one.
 @NullMarked
 package dev.mainstay.sql.plan.tree;
 

@@ -1,0 +1,74 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.plan.tree.IndexCondition;
+import dev.mainstay.sql.plan.tree.TidLookup;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OperatorForm;
+import dev.mainstay.sql.type.Oids;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the conditions that name a table's rows by `ctid`. PostgreSQL's counterpart is
+/// `tidpath.c`.
+final class TidMatcher {
+
+    private static final int TID_EQUAL = 387;
+
+    private TidMatcher() {}
+
+    /// Returns a lookup for each such condition.
+    static List<IndexUse> matches(BaseTable table, List<Clause> clauses) {
+        return clauses.stream()
+                .<IndexUse>mapMulti((clause, to) -> {
+                    var key = key(table, clause.expression);
+                    if (key != null) {
+                        to.accept(use(clause, key));
+                    }
+                })
+                .toList();
+    }
+
+    /// The condition is not exact: the scan finds a row by its key, and the filter tests its
+    /// version.
+    private static IndexUse use(Clause clause, IndexCondition.Comparison key) {
+        return new IndexUse(
+                TidLookup.INDEX,
+                List.of(),
+                List.of(key),
+                List.of(),
+                List.of(),
+                List.of(clause),
+                false,
+                !key.isAny(),
+                IndexUse.Entries.UNUSED);
+    }
+
+    private static IndexCondition.@Nullable Comparison key(BaseTable table, Expr condition) {
+        return switch (condition) {
+            case Expr.OperatorCall call
+                    when call.operator() == TID_EQUAL && call.kind() == OperatorForm.PLAIN -> {
+                var left = call.arguments().getFirst();
+                var right = call.arguments().getLast();
+                var found = key(table, left, right, false);
+                yield found != null ? found : key(table, right, left, false);
+            }
+            case Expr.ScalarArrayCall call when call.operator() == TID_EQUAL && !call.isAll() ->
+                    key(table, call.scalar(), call.array(), true);
+            default -> null;
+        };
+    }
+
+    private static IndexCondition.@Nullable Comparison key(
+            BaseTable table, Expr column, Expr value, boolean isAny) {
+        boolean isKey =
+                column instanceof Expr.Var ctid
+                        && ctid.entry() == table.entry
+                        && ctid.attribute() == TidLookup.CTID
+                        && !TableSets.overlap(table.level.bits(value), table.bit)
+                        && !VolatilityCheck.isVolatile(value);
+        var operand = new IndexCondition.Operand(value, Oids.TID, Oids.TID);
+        return isKey
+                ? new IndexCondition.Comparison(IndexCondition.Strategy.EQUAL, operand, isAny)
+                : null;
+    }
+}

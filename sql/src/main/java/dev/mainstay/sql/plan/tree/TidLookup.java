@@ -1,0 +1,38 @@
+package dev.mainstay.sql.plan.tree;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.type.Oids;
+import java.util.List;
+import java.util.Map;
+
+/// Describes the lookup of rows by `ctid` as a unique index that holds the rows, so that the
+/// planner costs, parameterizes and joins it like any other [Plan.IndexScan].
+public final class TidLookup {
+
+    /// The attribute number of `ctid`.
+    public static final int CTID = -1;
+
+    /// The index of such a scan. The scan has one key, an `=` or `= ANY`, which its filter repeats.
+    public static final Relation.Index INDEX =
+            new Relation.Index(
+                    0,
+                    "ctid",
+                    0,
+                    List.of(new Relation.Part(CTID, null, Oids.TID, false, false, 0, 0, 0)),
+                    List.of(),
+                    true,
+                    true,
+                    true,
+                    null,
+                    true,
+                    true,
+                    "btree",
+                    Map.of(),
+                    false);
+
+    private TidLookup() {}
+
+    public static boolean is(Plan.IndexScan scan) {
+        return scan.index().oid() == INDEX.oid();
+    }
+}
