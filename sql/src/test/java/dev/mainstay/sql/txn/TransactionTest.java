@@ -69,6 +69,23 @@ class TransactionTest {
     }
 
     @Test
+    void lentSnapshot_endsWithItsLoop_unlessAPortalHasKeptIt() {
+        var transaction = begin(Isolation.READ_COMMITTED);
+        var snapshots = transaction.snapshots();
+        var outer = snapshots.lend();
+        snapshots.giveBack(snapshots.lend());
+        assertThat(snapshots.hasOthers()).isTrue();
+        transaction.beginStatement(true);
+        snapshots.giveBack(outer);
+        assertThat(snapshots.hasOthers()).isFalse();
+
+        var shared = snapshots.lend();
+        snapshots.keep();
+        snapshots.giveBack(shared);
+        assertThat(snapshots.hasOthers()).isTrue();
+    }
+
+    @Test
     void rollbackTo_takesWritesBack() {
         var transaction = begin(Isolation.READ_COMMITTED);
         transaction.put(bytes("a"), bytes("1"));
