@@ -73,12 +73,32 @@ final class Servers implements AutoCloseable {
         var expected = run(postgres, statement);
         var actual = run(mainstay, statement);
         var verdict = judge(statement, expected, actual);
+        if (verdict == Verdict.DIFFERENT && isFaultOfPostgresIndex(statement, actual)) {
+            verdict = Verdict.OPEN;
+        }
         if (needsSavepoint) {
             boolean isKept =
                     verdict == Verdict.SAME_RESULT && statement.kind() != Kind.UNDONE_WRITE;
             both(isKept ? "release step" : "rollback to step; release step");
         }
         return new Outcome(verdict, expected, actual);
+    }
+
+    /// Whether PostgreSQL gives Mainstay's rows once it reads no index. Its index on a local time
+    /// can miss a `timestamptz` near a change of the clocks, where local times are out of order.
+    private boolean isFaultOfPostgresIndex(Statement statement, Answer actual) {
+        if (statement.kind() == Kind.COMMAND || !actual.error().isEmpty()) {
+            return false;
+        }
+        run(postgres, Statement.command(isInTransaction ? "rollback to step" : "begin"));
+        run(
+                postgres,
+                Statement.command(
+                        "set local enable_indexscan = off; set local enable_bitmapscan = off; set"
+                                + " local enable_seqscan = on"));
+        var second = run(postgres, statement);
+        run(postgres, Statement.command(isInTransaction ? "rollback to step" : "rollback"));
+        return shown(statement, second).equals(shown(statement, actual));
     }
 
     private static Verdict judge(Statement statement, Answer expected, Answer actual) {
