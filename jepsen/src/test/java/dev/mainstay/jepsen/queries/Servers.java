@@ -37,6 +37,10 @@ final class Servers implements AutoCloseable {
     private static final List<String> OWN_LIMITS_OF_POSTGRES =
             List.of("57014", "0A000", "XX000", "42P22");
 
+    private static final String PLAIN_PLANS =
+            "set local enable_seqscan = on; set local enable_indexscan = off;"
+                    + " set local enable_bitmapscan = off; set local enable_memoize = off";
+
     private final SqlClient postgres;
     private final SqlClient mainstay;
     private boolean isInTransaction;
@@ -73,7 +77,7 @@ final class Servers implements AutoCloseable {
         var expected = run(postgres, statement);
         var actual = run(mainstay, statement);
         var verdict = judge(statement, expected, actual);
-        if (verdict == Verdict.DIFFERENT && isFaultOfPostgresIndex(statement, actual)) {
+        if (verdict == Verdict.DIFFERENT && isFaultOfPostgresPlan(statement, actual)) {
             verdict = Verdict.OPEN;
         }
         if (needsSavepoint) {
@@ -84,18 +88,18 @@ final class Servers implements AutoCloseable {
         return new Outcome(verdict, expected, actual);
     }
 
-    /// Whether PostgreSQL gives Mainstay's rows once it reads no index. Its index on a local time
-    /// can miss a `timestamptz` near a change of the clocks, where local times are out of order.
-    private boolean isFaultOfPostgresIndex(Statement statement, Answer actual) {
+    /// Whether PostgreSQL contradicts itself, and gives Mainstay's rows by a plan without indexes
+    /// and Memoize. PostgreSQL 15 has these faults:
+    ///
+    /// - An index on a local time misses a `timestamptz` near a change of the clocks.
+    /// - `min` and `max` by an index fail with 21000 under WITH TIES.
+    /// - Memoize ignores a lateral reference in the output of an outer join's nullable side.
+    private boolean isFaultOfPostgresPlan(Statement statement, Answer actual) {
         if (statement.kind() == Kind.COMMAND || !actual.error().isEmpty()) {
             return false;
         }
         run(postgres, Statement.command(isInTransaction ? "rollback to step" : "begin"));
-        run(
-                postgres,
-                Statement.command(
-                        "set local enable_indexscan = off; set local enable_bitmapscan = off; set"
-                                + " local enable_seqscan = on"));
+        run(postgres, Statement.command(PLAIN_PLANS));
         var second = run(postgres, statement);
         run(postgres, Statement.command(isInTransaction ? "rollback to step" : "rollback"));
         return shown(statement, second).equals(shown(statement, actual));
