@@ -11,10 +11,25 @@ import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.Objects;
 
-/// Changes to small files and directories that survive a power loss once the call returned.
+/// Changes to files and directories that must survive a power loss.
 public final class DurableFiles {
 
+    private static final long SYNC_BYTES = 16 << 20;
+
     private DurableFiles() {}
+
+    /// Writes a part of a large file that grows at its end, and syncs the file every few megabytes.
+    /// The kernel would otherwise write it back in one burst, which delays the syncs of the log.
+    public static void writeSteadily(FileChannel file, ByteBuffer part, long offset)
+            throws IOException {
+        long end = offset;
+        while (part.hasRemaining()) {
+            end += file.write(part, end);
+        }
+        if (end / SYNC_BYTES > offset / SYNC_BYTES) {
+            file.force(false);
+        }
+    }
 
     /// Makes `file` hold `bytes`: after a crash it holds either the old or the new content.
     public static void replace(Path file, byte[] bytes) throws IOException {

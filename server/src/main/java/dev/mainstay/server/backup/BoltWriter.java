@@ -1,5 +1,6 @@
 package dev.mainstay.server.backup;
 
+import dev.mainstay.consensus.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -133,10 +134,7 @@ final class BoltWriter implements AutoCloseable {
     }
 
     private void writeAt(long id, ByteBuffer page) throws IOException {
-        long at = id * BoltPage.BYTES;
-        while (page.hasRemaining()) {
-            at += file.write(page, at);
-        }
+        DurableFiles.writeSteadily(file, page, id * BoltPage.BYTES);
     }
 
     /// Writes the root and the meta pages. The file is not a valid database before.

@@ -102,14 +102,12 @@ final class BackupCommand implements Callable<Integer> {
         }
 
         void take(ByteBuffer bytes, long remaining) throws IOException {
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
+            DurableFiles.writeSteadily(out, bytes, out.size());
             long now = System.nanoTime();
             if (now - saidAt > SAID_EVERY_NANOS) {
                 saidAt = now;
                 System.err.printf(
-                        "%s of %s%n", size(out.position()), size(out.position() + remaining));
+                        "%s of %s%n", size(out.size()), size(out.size() + remaining));
             }
         }
     }

@@ -22,6 +22,14 @@ public final class TempFile implements AutoCloseable {
     /// The JDK copies each transfer through native memory of the same size.
     private static final int TRANSFER_BYTES = 1 << 20;
 
+    /// Once all files together have this many unsynced bytes, a file is synced whenever it has
+    /// grown by [#SYNC_BYTES]. The kernel would otherwise write everything back in one burst, which
+    /// delays the syncs of the log, and so all commits, by seconds.
+    private static final long UNSYNCED_BYTES_MAX = 48 << 20;
+
+    private static final long SYNC_BYTES = 4 << 20;
+
+    private static final AtomicLong UNSYNCED = new AtomicLong();
     private static final LongAdder FILES = new LongAdder();
     private static final LongAdder BYTES = new LongAdder();
     private static final AtomicLong UNMEASURED = new AtomicLong();
@@ -34,6 +42,7 @@ public final class TempFile implements AutoCloseable {
     private final @Nullable TempFileQuota quota;
     private @Nullable RandomAccessFile file;
     private long size;
+    private long unsyncedBytes;
 
     /// The file's pointer; -1 if it is unknown.
     private long pointer;
@@ -98,6 +107,7 @@ public final class TempFile implements AutoCloseable {
             for (int done = 0; done < length; done += TRANSFER_BYTES) {
                 open.write(bytes, done, Math.min(TRANSFER_BYTES, length - done));
             }
+            syncIfDue(open, length);
         } catch (IOException e) {
             refund(length);
             throw new SqlException(
@@ -106,6 +116,19 @@ public final class TempFile implements AutoCloseable {
         size += length;
         pointer = size;
         BYTES.add(length);
+    }
+
+    private void syncIfDue(RandomAccessFile open, int appended) throws IOException {
+        unsyncedBytes += appended;
+        if (UNSYNCED.addAndGet(appended) > UNSYNCED_BYTES_MAX && unsyncedBytes >= SYNC_BYTES) {
+            open.getFD().sync();
+            forgetUnsynced();
+        }
+    }
+
+    private void forgetUnsynced() {
+        UNSYNCED.addAndGet(-unsyncedBytes);
+        unsyncedBytes = 0;
     }
 
     private static void checkFreeSpace(int length) throws IOException {
@@ -171,6 +194,7 @@ public final class TempFile implements AutoCloseable {
         isClosed = true;
         refund(size);
         size = 0;
+        forgetUnsynced();
         if (quota != null) {
             quota.closed(this);
         }
