@@ -106,8 +106,7 @@ final class BackupCommand implements Callable<Integer> {
             long now = System.nanoTime();
             if (now - saidAt > SAID_EVERY_NANOS) {
                 saidAt = now;
-                System.err.printf(
-                        "%s of %s%n", size(out.size()), size(out.size() + remaining));
+                System.err.printf("%s of %s%n", size(out.size()), size(out.size() + remaining));
             }
         }
     }

@@ -52,6 +52,9 @@ public final class SpillMap implements AutoCloseable {
     private long heapBytes;
     private long sequence;
 
+    /// No key of the map is greater. A scan in key order thus finds its next row absent at once.
+    private byte[] highest = {};
+
     /// The last key that no run had. A statement looks up each key several times.
     private byte @Nullable [] absent;
 
@@ -87,6 +90,7 @@ public final class SpillMap implements AutoCloseable {
         order.add(
                 heap.compute(key, (_, before) -> new HeapVersion(key, sequence, version, before)));
         sequence++;
+        highest = isAboveAll(key) ? key : highest;
         heapBytes += heapBytes(key, value);
     }
 
@@ -117,12 +121,16 @@ public final class SpillMap implements AutoCloseable {
 
     /// Like [#find], but ignores the versions that were spilled.
     public @Nullable Version findOnHeap(byte[] key, LongPredicate test) {
-        var newest = heap.isEmpty() ? null : heap.get(key);
+        var newest = heap.isEmpty() || isAboveAll(key) ? null : heap.get(key);
         return newest == null ? null : newest.find(test);
     }
 
+    private boolean isAboveAll(byte[] key) {
+        return Arrays.compareUnsigned(key, highest) > 0;
+    }
+
     private @Nullable RunPosition findInRuns(byte[] key, LongPredicate test) {
-        if (runs.isEmpty() || Arrays.equals(key, absent)) {
+        if (runs.isEmpty() || isAboveAll(key) || Arrays.equals(key, absent)) {
             return null;
         }
         long hash = KeyFilter.hash(key);
