@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /// A session on PostgreSQL and one on Mainstay. Runs each statement in both and judges the answers.
 final class Servers implements AutoCloseable {
@@ -40,6 +41,9 @@ final class Servers implements AutoCloseable {
     private static final String PLAIN_PLANS =
             "set local enable_seqscan = on; set local enable_indexscan = off;"
                     + " set local enable_bitmapscan = off; set local enable_memoize = off";
+
+    private static final Pattern GENERATED_COLUMN =
+            Pattern.compile("(?s)alter table (\\w+) add .* generated always as .*");
 
     private final SqlClient postgres;
     private final SqlClient mainstay;
@@ -77,7 +81,9 @@ final class Servers implements AutoCloseable {
         var expected = run(postgres, statement);
         var actual = run(mainstay, statement);
         var verdict = judge(statement, expected, actual);
-        if (verdict == Verdict.DIFFERENT && isFaultOfPostgresPlan(statement, actual)) {
+        if (verdict == Verdict.DIFFERENT
+                && (isFaultOfPostgresPlan(statement, actual)
+                        || isUnusedConstant(statement, expected, actual))) {
             verdict = Verdict.OPEN;
         }
         if (needsSavepoint) {
@@ -103,6 +109,18 @@ final class Servers implements AutoCloseable {
         var second = run(postgres, statement);
         run(postgres, Statement.command(isInTransaction ? "rollback to step" : "rollback"));
         return shown(statement, second).equals(shown(statement, actual));
+    }
+
+    /// Whether only PostgreSQL has refused a generated column for an empty table. It evaluates the
+    /// constants of the expression although no row needs them.
+    private boolean isUnusedConstant(Statement statement, Answer expected, Answer actual) {
+        var added = GENERATED_COLUMN.matcher(statement.text());
+        return state(expected).startsWith("22")
+                && actual.error().isEmpty()
+                && added.matches()
+                && run(mainstay, Statement.command("select count(*) from " + added.group(1)))
+                        .rows()
+                        .equals(List.of("0"));
     }
 
     private static Verdict judge(Statement statement, Answer expected, Answer actual) {
