@@ -54,11 +54,12 @@ public final class ArrayConcatenation {
     private static PgArray longer(PgArray array, @Nullable Object[] elements) {
         return array.dimensions() == 0
                 ? PgArray.of(array.elementType(), elements)
-                : new PgArray(
-                        array.elementType(),
-                        new int[] {elements.length},
-                        array.lowerBounds(),
-                        elements);
+                : ArrayErrors.checkBounds(
+                        new PgArray(
+                                array.elementType(),
+                                new int[] {elements.length},
+                                array.lowerBounds(),
+                                elements));
     }
 
     static @Nullable PgArray concat(@Nullable PgArray a, @Nullable PgArray b) {
@@ -90,7 +91,8 @@ public final class ArrayConcatenation {
         @Nullable Object[] elements =
                 Arrays.copyOf(a.elements(), a.elements().length + b.elements().length);
         System.arraycopy(b.elements(), 0, elements, a.elements().length, b.elements().length);
-        return new PgArray(a.elementType(), lengths, shape.lowerBounds(), elements);
+        return ArrayErrors.checkBounds(
+                new PgArray(a.elementType(), lengths, shape.lowerBounds(), elements));
     }
 
     /// Returns true if `a` from index 1 on equals `b` from index `start` on.

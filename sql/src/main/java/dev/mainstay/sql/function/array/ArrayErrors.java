@@ -2,6 +2,7 @@ package dev.mainstay.sql.function.array;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.PgArray;
 
 /// The errors of the array functions.
 final class ArrayErrors {
@@ -39,5 +40,17 @@ final class ArrayErrors {
         return new SqlException(
                 SqlState.PROGRAM_LIMIT_EXCEEDED,
                 "array size exceeds the maximum allowed (" + MAX_ELEMENTS + ")");
+    }
+
+    /// Returns the array, or throws 54000 if its subscripts would reach the largest integer.
+    static PgArray checkBounds(PgArray array) {
+        for (int i = 0; i < array.dimensions(); i++) {
+            if ((long) array.lowerBounds()[i] + array.lengths()[i] > Integer.MAX_VALUE) {
+                throw new SqlException(
+                        SqlState.PROGRAM_LIMIT_EXCEEDED,
+                        "array lower bound is too large: " + array.lowerBounds()[i]);
+            }
+        }
+        return array;
     }
 }

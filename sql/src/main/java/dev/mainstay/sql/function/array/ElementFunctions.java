@@ -23,8 +23,10 @@ public final class ElementFunctions {
     private ElementFunctions() {}
 
     public static void register(Builtins builtins) {
-        builtins.two("array_position", (_, a, b) -> position((PgArray) a, b, 1))
-                .many("array_position_start", (_, a) -> position((PgArray) a[0], a[1], start(a)))
+        builtins.two("array_position", (_, a, b) -> position((PgArray) a, b, Integer.MIN_VALUE))
+                .many(
+                        "array_position_start",
+                        (_, a) -> position((PgArray) a[0], a[1], (Integer) a[2]))
                 .two("array_positions", (_, a, b) -> positions((PgArray) a, b))
                 .two("array_remove", (_, a, b) -> remove((PgArray) a, b))
                 .many("array_replace", (_, a) -> replace((PgArray) a[0], a[1], a[2]))
@@ -35,13 +37,6 @@ public final class ElementFunctions {
                 .two(
                         "width_bucket_array",
                         (_, a, b) -> bucket(Objects.requireNonNull(a), array(b)));
-    }
-
-    private static int start(@Nullable Object[] arguments) {
-        if (arguments[2] == null) {
-            throw ArrayErrors.isNull("initial position must not be null");
-        }
-        return (int) arguments[2];
     }
 
     private static boolean isEqual(PgArray array, int index, @Nullable Object wanted) {
@@ -55,13 +50,21 @@ public final class ElementFunctions {
     }
 
     private static @Nullable Object position(
-            @Nullable PgArray array, @Nullable Object wanted, int start) {
+            @Nullable PgArray array, @Nullable Object wanted, @Nullable Integer start) {
         if (array == null || array.dimensions() == 0) {
             return null;
         }
         checkSearched(array);
+        if (wanted == null && Arrays.stream(array.elements()).allMatch(Objects::nonNull)) {
+            return null;
+        }
+        if (start == null) {
+            throw ArrayErrors.isNull("initial position must not be null");
+        }
         int lower = array.lowerBounds()[0];
-        for (int i = Math.max(start - lower, 0); i < array.elements().length; i++) {
+        for (int i = Math.clamp((long) start - lower, 0, Integer.MAX_VALUE);
+                i < array.elements().length;
+                i++) {
             if (isEqual(array, i, wanted)) {
                 return lower + i;
             }
@@ -154,7 +157,9 @@ public final class ElementFunctions {
         var type = ((ArrayCodec) call.resultType().codec()).element();
         @Nullable Object[] elements = new @Nullable Object[(int) size];
         Arrays.fill(elements, value);
-        return size == 0 ? PgArray.of(type) : new PgArray(type, lengths, lowerBounds, elements);
+        return size == 0
+                ? PgArray.of(type)
+                : ArrayErrors.checkBounds(new PgArray(type, lengths, lowerBounds, elements));
     }
 
     private static int[] numbers(PgArray array, String detail) {
