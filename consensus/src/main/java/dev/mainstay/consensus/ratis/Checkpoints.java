@@ -119,6 +119,18 @@ final class Checkpoints implements AutoCloseable {
 
     void take() throws LogOperationException, InterruptedException {
         flush();
+        try {
+            announce();
+        } catch (LogOperationException _) {
+            // When the timeout of a finished request expires, Ratis fails the request that is
+            // pending at that moment.
+            announce();
+        }
+        purge();
+    }
+
+    /// Has Ratis take note of the durable state.
+    private void announce() throws LogOperationException, InterruptedException {
         var server = host.current();
         if (server == null) {
             throw new LogOperationException(Kind.FAILED, "this member is restarting");
@@ -135,7 +147,6 @@ final class Checkpoints implements AutoCloseable {
                                                 TIMEOUT.toMillis(),
                                                 1)),
                 TIMEOUT);
-        purge();
     }
 
     /// Purges the entries that the durable state covers and that no hold or retention setting
