@@ -209,7 +209,8 @@ final class AnalyzeTables {
     }
 
     private boolean isOwn(Relation relation, String what) {
-        if (upkeep.owns(relation.owner()) || upkeep.owns(BuiltInObjects.SUPERUSER)) {
+        if (upkeep.owns(relation.owner())
+                || upkeep.owns(work.env().catalog().currentDatabase().owner())) {
             return true;
         }
         var who = relation.namespace() == BuiltInObjects.PG_CATALOG ? "superuser" : "table";

@@ -53,15 +53,21 @@ public final class AutoAnalyze {
     /// @param failures receives the name of each table that could not be analyzed, and why
     public void run(BiConsumer<String, SqlException> failures) {
         lastRound = System.nanoTime();
-        var catalog = sessions.currentCatalog();
+        var databases = sessions.currentCatalog().databases();
         if (!isOn() || !database.store().allows(Feature.AUTO_ANALYZE)) {
             return;
         }
         tables.countChanges();
+        if (!database.store().isStandby()) {
+            databases.forEach(one -> run(sessions.currentCatalog(one.oid()), failures));
+        }
+    }
+
+    private void run(CatalogView catalog, BiConsumer<String, SqlException> failures) {
         for (var table : catalog.relations()) {
             try {
                 if (!database.store().isStandby() && isDue(table, catalog) && isOn()) {
-                    analyze(table.oid());
+                    analyze(catalog.databaseOid(), table.oid());
                 }
             } catch (SqlException e) {
                 failures.accept(table.name(), e);
@@ -115,15 +121,17 @@ public final class AutoAnalyze {
         return count;
     }
 
-    private void analyze(int oid) {
-        var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
+    private void analyze(int databaseOid, int oid) {
+        var transaction =
+                database.begin(
+                        Isolation.READ_COMMITTED, false, 0, database.newSession(0, databaseOid));
         try {
             transaction.beginStatement(false);
             var session = new SessionCatalog(catalogs);
             var catalog = session.snapshot(transaction);
             var table = catalog.relation(oid);
             if (table != null) {
-                var descriptor = table.key().bytes();
+                var descriptor = transaction.descriptorKey(oid);
                 transaction
                         .readSet()
                         .expectRevision(

@@ -96,9 +96,9 @@ public final class IndexUpgrade {
 
     private void execute(String statement, CatalogView catalog) {
         var superuser = Objects.requireNonNull(catalog.role(BuiltInObjects.SUPERUSER));
-        var login = new Login(superuser.name(), true, BuiltInObjects.DATABASE_NAME);
+        var login = new Login(superuser.name(), true, catalog.currentDatabase().name());
         try (var session = sessions.open(login, client)) {
-            session.begin(catalog, superuser, SETTINGS);
+            session.begin(superuser, SETTINGS);
             try {
                 session.query(statement);
                 session.sync();

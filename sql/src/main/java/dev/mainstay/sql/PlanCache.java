@@ -25,6 +25,7 @@ final class PlanCache {
     /// @param formats the settings under which literals were parsed
     /// @param planner the planner settings, as text
     record PlanKey(
+            int database,
             String text,
             int from,
             List<Integer> types,
@@ -42,6 +43,7 @@ final class PlanCache {
             return null;
         }
         return new PlanKey(
+                work.env().catalog().databaseOid(),
                 source.text(),
                 source.raw().from(),
                 types,

@@ -4,7 +4,6 @@ import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.ReindexObjectType;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
-import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
@@ -50,7 +49,7 @@ final class ReindexAndCluster {
         var locked = new ArrayList<Relation>();
         for (var table : tables.stream().sorted(Comparator.comparingInt(Relation::oid)).toList()) {
             int mark = transaction.mark();
-            if (transaction.lockTable(table.oid(), table.key().bytes(), mode, wait)) {
+            if (transaction.tables().lock(table.oid(), mode, wait)) {
                 locked.add(table);
             }
             if (tables.size() > 1) {
@@ -118,12 +117,13 @@ final class ReindexAndCluster {
             checkOwner(schema.owner(), "schema " + name);
             tables = indexed(schema.oid());
         } else {
-            if (name != null && !name.equals(BuiltInObjects.DATABASE_NAME)) {
+            var database = catalog.currentDatabase();
+            if (name != null && !name.equals(database.name())) {
                 throw new SqlException(
                         SqlState.FEATURE_NOT_SUPPORTED,
                         "can only reindex the currently open database");
             }
-            checkOwner(BuiltInObjects.SUPERUSER, "database " + BuiltInObjects.DATABASE_NAME);
+            checkOwner(database.owner(), "database " + database.name());
             tables = statement.kind() == ReindexObjectType.SYSTEM ? List.of() : indexed(0);
         }
         return tables;

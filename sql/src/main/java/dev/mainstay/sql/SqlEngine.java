@@ -46,6 +46,7 @@ import dev.mainstay.sql.sequence.SessionSequences;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.Phases;
+import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.session.Engine;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.StatementSource;
@@ -60,6 +61,7 @@ import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -113,7 +115,7 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public EngineServices services(Env env) {
+    public EngineServices services(Env env, int databaseOid) {
         var analyzer = new DescriptorAnalyzer(env, tables);
         var display = new DescriptorTexts(env);
         return new EngineServices(
@@ -123,12 +125,22 @@ public final class SqlEngine implements Engine {
                 display,
                 display,
                 new SystemCatalog(env),
-                tables.activity(),
+                tables.activity(databaseOid),
                 new StoredSizes(database, tables, env),
                 changes.of(env),
                 slots,
                 new RowChangeTexts(env),
                 new SessionSequences(sequences, env));
+    }
+
+    @Override
+    public TableActivity activity(int databaseOid) {
+        return tables.activity(databaseOid);
+    }
+
+    @Override
+    public void retain(IntPredicate databaseExists) {
+        tables.retain(databaseExists);
     }
 
     @Override
@@ -164,7 +176,8 @@ public final class SqlEngine implements Engine {
         var known =
                 key == null
                         ? null
-                        : plans.find(key, work.env().catalog().epoch(), tables.activity());
+                        : plans.find(
+                                key, work.env().catalog().epoch(), work.env().engine().activity());
         if (known == null) {
             long before = HeapUser.allocatedByThread();
             known = planner.plan(source, types, variables, work);

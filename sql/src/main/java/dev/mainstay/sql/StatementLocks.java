@@ -60,19 +60,20 @@ record StatementLocks(List<Lock> locks) {
         // With a fixed snapshot the session compares the plan with the newest catalog afterwards.
         boolean isReplanned = mayReadOld && transaction.isolation() == Isolation.REPEATABLE_READ;
         for (var lock : locks) {
-            var descriptor = CatalogKeys.relation(lock.relation).bytes();
             boolean isCurrent =
                     lock.mode == TableLockMode.ACCESS_SHARE
-                            ? tables.lockForReading(lock.relation, descriptor) || mayReadOld
-                            : tables.use(lock.relation, descriptor, lock.mode)
+                            ? tables.lockForReading(lock.relation) || mayReadOld
+                            : tables.use(lock.relation, lock.mode)
                                     || (isReplanned
                                             && tables.accept(
                                                     lock.relation,
-                                                    descriptor,
                                                     lock.mode,
                                                     (seen, newest) ->
                                                             NewestCatalog.isWritable(
-                                                                    descriptor, seen, newest)));
+                                                                    transaction.descriptorKey(
+                                                                            lock.relation),
+                                                                    seen,
+                                                                    newest)));
             if (!isCurrent) {
                 return false;
             }

@@ -38,7 +38,7 @@ class SignedOnTest {
         var role = Objects.requireNonNull(catalog.role(user));
         var session = sessions.open(new Login(user, role.isSuperuser(), "postgres"), client);
         open.add(session);
-        session.begin(catalog, role, Map.of());
+        session.begin(role, Map.of());
         return session;
     }
 

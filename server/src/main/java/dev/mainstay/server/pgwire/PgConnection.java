@@ -3,7 +3,6 @@ package dev.mainstay.server.pgwire;
 import dev.mainstay.server.security.JoinToken;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.security.hba.HbaRule;
-import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.SqlException;
@@ -139,11 +138,6 @@ final class PgConnection implements Runnable {
         var role =
                 new ClientAuthentication(in, out, port.throttle(), name, encryption.endPoint())
                         .authenticate(attempt, port.rule(attempt), catalog);
-        if (!startup.database().equals(BuiltInObjects.DATABASE_NAME)) {
-            throw new SqlException(
-                    SqlState.INVALID_CATALOG_NAME,
-                    "database \"" + startup.database() + "\" does not exist");
-        }
         var login = login(startup, role, address);
         in.allowLargeMessages();
         var incoming = new ClientSocket(socket, in.source());
@@ -154,7 +148,7 @@ final class PgConnection implements Runnable {
         }
         try (var session = sessions.open(login, client)) {
             client.open(session, login);
-            session.begin(catalog, role, startup.parameters());
+            session.begin(role, startup.parameters());
             port.remember(session.processId(), this);
             try {
                 reportSettings(session);

@@ -119,9 +119,9 @@ public final class SqlAccounts implements SqlUsers {
             if (superuser == null) {
                 throw new Refused(Reason.NOT_NOW);
             }
-            var login = new Login(superuser.name(), true, BuiltInObjects.DATABASE_NAME);
+            var login = new Login(superuser.name(), true, catalog.databases().getFirst().name());
             try (var session = running.open(login, new DiscardingClient())) {
-                session.begin(catalog, superuser, Map.of("ha.route", "leader"));
+                session.begin(superuser, Map.of("ha.route", "leader"));
                 try {
                     session.query(statement);
                     session.sync();

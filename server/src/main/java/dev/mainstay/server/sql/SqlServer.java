@@ -23,6 +23,7 @@ import dev.mainstay.server.trust.ConfiguredTls;
 import dev.mainstay.sql.AutoAnalyze;
 import dev.mainstay.sql.IndexUpgrade;
 import dev.mainstay.sql.SqlEngine;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.change.SlotStore;
@@ -36,6 +37,7 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -374,13 +376,20 @@ public final class SqlServer implements AutoCloseable {
     /// Returns what ALTER SYSTEM, ALTER DATABASE and ALTER ROLE ALL have set.
     private Map<String, String> settings() {
         var settings = new TreeMap<String, String>();
-        for (var object : sessions.currentCatalog().objects(CatalogPrefix.ROLE_SETTINGS)) {
+        var catalog = sessions.currentCatalog();
+        for (var object : catalog.objects(CatalogPrefix.ROLE_SETTINGS)) {
             if (object instanceof RoleSettings known && known.role() == 0) {
                 var whose =
                         switch (known.database()) {
                             case RoleSettings.SYSTEM -> "";
                             case 0 -> "for all roles: ";
-                            default -> "for the database: ";
+                            case BuiltInObjects.FIRST_DATABASE -> "for the database: ";
+                            default ->
+                                    "for the database "
+                                            + Objects.requireNonNull(
+                                                            catalog.database(known.database()))
+                                                    .name()
+                                            + ": ";
                         };
                 known.values().forEach((name, value) -> settings.put(whose + name, value));
             }

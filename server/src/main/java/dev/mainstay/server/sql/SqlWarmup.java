@@ -49,9 +49,9 @@ final class SqlWarmup {
         if (superuser == null) {
             return false;
         }
-        var login = new Login(superuser.name(), true, BuiltInObjects.DATABASE_NAME);
+        var login = new Login(superuser.name(), true, catalog.databases().getFirst().name());
         try (var session = sessions.open(login, new DiscardingClient())) {
-            session.begin(catalog, superuser, Map.of("ha.read_mode", "local"));
+            session.begin(superuser, Map.of("ha.read_mode", "local"));
             for (var text : STATEMENTS) {
                 session.query(text);
                 session.sync();

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Grants;
+import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RoleMembership;
@@ -23,14 +24,6 @@ import java.util.Set;
 /// The privileges of one role: its own, PUBLIC's, and those it inherits from other roles.
 /// PostgreSQL's counterpart is `aclmask`.
 public final class RolePrivileges {
-
-    public static final Target DATABASE =
-            new Target(
-                    BuiltInObjects.CLASS_DATABASE,
-                    BuiltInObjects.DATABASE,
-                    0,
-                    AclKind.DATABASE,
-                    BuiltInObjects.SUPERUSER);
 
     private static final int READ_ALL = 6181;
     private static final int WRITE_ALL = 6182;
@@ -82,6 +75,11 @@ public final class RolePrivileges {
                 if (object instanceof RoleMembership m) {
                     all.add(m);
                 }
+            }
+            var database = catalog.database(catalog.databaseOid());
+            if (database != null) {
+                int owner = database.owner();
+                all.add(new RoleMembership(BuiltInObjects.DATABASE_OWNER, owner, owner, false));
             }
             return new Memberships(List.copyOf(all));
         }
@@ -227,6 +225,15 @@ public final class RolePrivileges {
                                 : AclKind.RELATION;
         return new Target(
                 BuiltInObjects.CLASS_RELATION, relation.oid(), column, kind, relation.owner());
+    }
+
+    public static Target database(PgDatabase database) {
+        return new Target(
+                BuiltInObjects.CLASS_DATABASE,
+                database.oid(),
+                0,
+                AclKind.DATABASE,
+                database.owner());
     }
 
     public static Target routine(Routine routine) {

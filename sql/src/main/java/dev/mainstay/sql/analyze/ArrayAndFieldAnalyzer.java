@@ -23,7 +23,7 @@ final class ArrayAndFieldAnalyzer {
     static Expr cast(QueryScope scope, Expression.TypeCast cast) {
         var analysis = scope.analysis;
         var target = TypeResolver.resolve(cast.typeName(), analysis.catalog, analysis.searchPath);
-        analysis.reportSchema(QualifiedName.of(cast.typeName().names()).schema());
+        analysis.reportSchema(QualifiedName.of(cast.typeName().names(), analysis.catalog).schema());
         var types = analysis.types;
         int element = types.baseElement(target.type());
         // A cast of ARRAY[…] passes the target type down to the elements.

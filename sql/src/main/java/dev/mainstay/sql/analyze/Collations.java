@@ -1,5 +1,6 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.seed.Seed;
@@ -23,8 +24,8 @@ public final class Collations {
     private Collations() {}
 
     /// Returns the oid of a collation. Throws 42704 if there is none.
-    public static int find(List<String> name, int location) {
-        var qualified = QualifiedName.of(name);
+    public static int find(List<String> name, CatalogView catalog, int location) {
+        var qualified = QualifiedName.of(name, catalog);
         var schema = qualified.schema();
         var oid = BY_NAME.get(qualified.name());
         if (oid == null || (schema != null && !schema.equals("pg_catalog"))) {

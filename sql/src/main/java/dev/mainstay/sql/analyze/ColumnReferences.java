@@ -37,7 +37,7 @@ final class ColumnReferences {
         if (reference.star()) {
             return wholeRow(scope, names, location);
         }
-        checkDatabase(names, location);
+        checkDatabase(scope, names, location);
         int last = names.size() - 1;
         var name = names.get(last);
         if (last == 0) {
@@ -77,7 +77,7 @@ final class ColumnReferences {
         return wholeRow(scope, found.item(), found.levelsUp(), location);
     }
 
-    static void checkDatabase(List<String> names, int location) {
+    static void checkDatabase(QueryScope scope, List<String> names, int location) {
         if (names.size() > MAX_NAMES) {
             throw new SqlException(
                             SqlState.SYNTAX_ERROR,
@@ -85,7 +85,8 @@ final class ColumnReferences {
                                     + String.join(".", names))
                     .at(location);
         }
-        if (names.size() == MAX_NAMES && !names.getFirst().equals(QualifiedName.DATABASE)) {
+        if (names.size() == MAX_NAMES
+                && !names.getFirst().equals(scope.analysis.catalog.currentDatabase().name())) {
             throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED,
                             "cross-database references are not implemented: "

@@ -153,7 +153,7 @@ final class ExpressionAnalyzer {
                             "collations are not supported by type " + types.name(argument.type()))
                     .at(location);
         }
-        Collations.find(collate.collname(), location);
+        Collations.find(collate.collname(), scope.analysis.catalog, location);
         // A literal of unknown type must stay a plain constant, so that it can still be coerced.
         return argument.type() == Oids.UNKNOWN
                 ? argument

@@ -132,7 +132,7 @@ final class FunctionLookup {
             return only == null ? List.of() : List.of(only);
         }
         int location = call.location() + 1;
-        var qualified = QualifiedName.of(call.funcname());
+        var qualified = QualifiedName.of(call.funcname(), analysis.catalog);
         var schema = qualified.schema();
         int namespace =
                 schema == null ? 0 : QualifiedName.namespace(schema, analysis.catalog, location);

@@ -31,7 +31,7 @@ final class ObjectNameReader {
             case Oids.REGTYPE -> type(text);
             case Oids.REGNAMESPACE -> QualifiedName.namespace(only(text), catalog, 0);
             case Oids.REGROLE -> role(only(text));
-            case Oids.REGCOLLATION -> Collations.find(schemaChecked(parts(text)), 0);
+            case Oids.REGCOLLATION -> Collations.find(schemaChecked(parts(text)), catalog, 0);
             case Oids.REGPROC -> function(parts(text));
             case Oids.REGPROCEDURE -> procedure(text);
             case Oids.REGOPER -> operator(text);
@@ -41,7 +41,7 @@ final class ObjectNameReader {
     }
 
     private int relation(List<String> names) {
-        var qualified = QualifiedName.of(names);
+        var qualified = QualifiedName.of(names, catalog);
         var schema = qualified.schema();
         var path =
                 schema == null ? searchPath : List.of(QualifiedName.namespace(schema, catalog, 0));
@@ -94,7 +94,7 @@ final class ObjectNameReader {
     }
 
     private List<String> schemaChecked(List<String> names) {
-        var schema = QualifiedName.of(names).schema();
+        var schema = QualifiedName.of(names, catalog).schema();
         if (schema != null) {
             QualifiedName.namespace(schema, catalog, 0);
         }
@@ -102,7 +102,7 @@ final class ObjectNameReader {
     }
 
     private boolean isVisible(List<String> names, int namespace) {
-        var schema = QualifiedName.of(names).schema();
+        var schema = QualifiedName.of(names, catalog).schema();
         return schema == null
                 ? searchPath.contains(namespace)
                 : QualifiedName.namespace(schema, catalog, 0) == namespace;

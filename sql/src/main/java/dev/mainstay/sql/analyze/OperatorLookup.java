@@ -192,7 +192,7 @@ final class OperatorLookup {
     /// Returns the operators with this name. All are built in, so only `pg_catalog` has any.
     private List<Operator> named(List<String> name, int location) {
         if (name.size() > 1) {
-            var qualified = QualifiedName.of(name);
+            var qualified = QualifiedName.of(name, analysis.catalog);
             var schema = qualified.schema();
             if (schema != null
                     && QualifiedName.namespace(schema, analysis.catalog, location) != PG_CATALOG) {

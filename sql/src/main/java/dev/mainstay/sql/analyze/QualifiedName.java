@@ -10,14 +10,12 @@ import org.jspecify.annotations.Nullable;
 /// front must be that of the current database.
 record QualifiedName(@Nullable String schema, String name) {
 
-    static final String DATABASE = "postgres";
-
-    static QualifiedName of(List<String> names) {
+    static QualifiedName of(List<String> names, CatalogView catalog) {
         return switch (names.size()) {
             case 1 -> new QualifiedName(null, names.getFirst());
             case 2 -> new QualifiedName(names.getFirst(), names.get(1));
             case 3 -> {
-                if (!names.getFirst().equals(DATABASE)) {
+                if (!names.getFirst().equals(catalog.currentDatabase().name())) {
                     throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED,
                             "cross-database references are not implemented: "

@@ -48,7 +48,7 @@ final class RelationLookup {
     static Relation get(AnalysisState analysis, RangeVar name) {
         int location = name.location() + 1;
         var catalogName = name.catalogname();
-        if (catalogName != null && !catalogName.equals(QualifiedName.DATABASE)) {
+        if (catalogName != null && !catalogName.equals(analysis.catalog.currentDatabase().name())) {
             throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED,
                             "cross-database references are not implemented: \""

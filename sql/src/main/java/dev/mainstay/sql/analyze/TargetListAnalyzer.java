@@ -160,7 +160,7 @@ final class TargetListAnalyzer {
         int last = names.size() - 1;
         var qualified = new ArrayList<>(names);
         qualified.add("*");
-        ColumnReferences.checkDatabase(qualified, location);
+        ColumnReferences.checkDatabase(scope, qualified, location);
         var schema = last > 0 ? names.get(last - 1) : null;
         var found = ColumnLookup.table(scope, schema, names.get(last), location);
         if (found == null) {

@@ -56,7 +56,7 @@ public final class TypeResolver {
     /// Returns the type with this name, or null. Throws 3F000 if the schema does not exist.
     static @Nullable PgType find(
             List<String> names, CatalogView catalog, List<Integer> searchPath, int position) {
-        var qualified = QualifiedName.of(names);
+        var qualified = QualifiedName.of(names, catalog);
         var schema = qualified.schema();
         if (schema != null) {
             return catalog.type(

@@ -2,14 +2,15 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The objects of a new database: schemas, roles and their privileges. They are stored only once
-/// they are changed; a stored object replaces the built-in one with the same key.
+/// The objects of a new cluster: databases, schemas, roles and their privileges. They are stored
+/// only once they are changed; a stored object replaces the built-in one with the same key.
 public final class BuiltInObjects {
 
     public static final int PG_CATALOG = 11;
@@ -44,10 +45,11 @@ public final class BuiltInObjects {
     public static final int CLASS_PROCEDURE = 1255;
     public static final int CLASS_EXTENSION = 3079;
 
-    /// The only database there is, and its name.
-    public static final int DATABASE = 5;
+    /// The databases `postgres`, `template0` and `template1`.
+    public static final int FIRST_DATABASE = DatabaseKeys.FIRST;
 
-    public static final String DATABASE_NAME = "postgres";
+    private static final int TEMPLATE0 = 4;
+    private static final int TEMPLATE1 = 1;
 
     private static final Map<Key, CatalogObject> OBJECTS = objects();
 
@@ -62,11 +64,16 @@ public final class BuiltInObjects {
         return OBJECTS;
     }
 
+    /// Returns the keys of the built-in objects that each database has for itself.
+    static List<Key> ownKeys() {
+        return OBJECTS.keySet().stream().filter(key -> !CatalogKeys.isShared(key)).toList();
+    }
+
     /// Returns the initial privileges on the built-in schemas.
     public static List<Grants> privileges() {
         var found = new ArrayList<Grants>();
         for (var object : OBJECTS.values()) {
-            if (object instanceof Grants grants) {
+            if (object instanceof Grants grants && grants.catalog() == CLASS_NAMESPACE) {
                 found.add(grants);
             }
         }
@@ -88,9 +95,7 @@ public final class BuiltInObjects {
         list.add(new Comment(CLASS_NAMESPACE, HA, 0, "the cluster, and the keys of the etcd API"));
         list.add(new Comment(CLASS_NAMESPACE, PG_TOAST, 0, "reserved schema for TOAST tables"));
         list.add(new Comment(CLASS_NAMESPACE, PUBLIC, 0, "standard public schema"));
-        list.add(
-                new Comment(
-                        CLASS_DATABASE, DATABASE, 0, "default administrative connection database"));
+        addDatabases(list);
         list.add(
                 new Role(
                         SUPERUSER,
@@ -123,6 +128,29 @@ public final class BuiltInObjects {
         var byKey = new HashMap<Key, CatalogObject>();
         list.forEach(object -> byKey.put(object.key(), object));
         return Map.copyOf(byKey);
+    }
+
+    private static void addDatabases(List<CatalogObject> list) {
+        addDatabase(list, FIRST_DATABASE, "postgres", "default administrative connection database");
+        addDatabase(list, TEMPLATE0, "template0", "unmodifiable empty database");
+        addDatabase(list, TEMPLATE1, "template1", "default template for new databases");
+    }
+
+    private static void addDatabase(
+            List<CatalogObject> list, int oid, String name, String comment) {
+        boolean isTemplate = oid != FIRST_DATABASE;
+        var locale = "C.UTF-8";
+        list.add(
+                new PgDatabase(
+                        oid, name, SUPERUSER, isTemplate, oid != TEMPLATE0, -1, locale, locale));
+        list.add(new Comment(CLASS_DATABASE, oid, 0, comment));
+        if (isTemplate) {
+            var grants =
+                    List.of(
+                            new Grants.Grant(0, SUPERUSER, "c", ""),
+                            new Grants.Grant(SUPERUSER, SUPERUSER, "CTc", ""));
+            list.add(new Grants(CLASS_DATABASE, oid, 0, grants));
+        }
     }
 
     private static Role group(int oid, String name) {

@@ -8,15 +8,15 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// One write of a catalog object in an open transaction. Following `previous` leads through the
 /// transaction's earlier changes, without those that were rolled back.
 ///
-/// Each change is also the new value of the epoch key: its number in eight bytes, and the keys of
-/// all changes so far, each after a byte with its length. A node that has the previous catalog then
-/// reads only these keys. The list is missing if it would be long, or if an older build wrote it.
+/// Each change is also the new value of the epoch key: its number in eight bytes, and the stored
+/// keys of all changes so far, each after a byte with its length. A node that has the previous
+/// catalog then reads only these keys. The list is missing if it would be long, or if an older
+/// build wrote it.
 final class CatalogChange {
 
     private static final int LISTED_MAX = 512;
@@ -54,10 +54,12 @@ final class CatalogChange {
         return keys;
     }
 
-    byte[] epochValue() {
+    byte[] epochValue(int database) {
         var value = new ByteSink(64).int64(number);
         if (depth <= LISTED_MAX) {
-            new TreeSet<>(keysSince(null))
+            keysSince(null).stream()
+                    .map(k -> CatalogKeys.stored(database, k))
+                    .sorted()
                     .forEach(k -> value.int8(k.bytes().length).raw(k.bytes()));
         }
         return value.toByteArray();

@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.nio.ByteBuffer;
@@ -37,6 +38,7 @@ public final class CatalogCodec {
             case UserType type -> type(to, type);
             case Namespace n -> to.number(n.oid()).text(n.name()).number(n.owner());
             case Role role -> role(to, role);
+            case PgDatabase database -> database(to.uses(Feature.DATABASES, true), database);
             case Comment c ->
                     to.number(c.catalog())
                             .number(Comment.toStored(c.catalog(), c.object()))
@@ -93,12 +95,13 @@ public final class CatalogCodec {
         var from =
                 new CatalogFieldReader(
                         ByteBuffer.wrap(value, offset + 1, value.length - offset - 1));
-        return switch ((char) key[1]) {
+        return switch ((char) DatabaseKeys.kind(key)) {
             case CatalogPrefix.RELATION -> RelationCodec.read(from);
             case CatalogPrefix.ROUTINE -> RoutineCodec.read(from);
             case CatalogPrefix.TYPE -> type(from);
             case CatalogPrefix.SCHEMA -> new Namespace(from.number(), from.text(), from.number());
             case CatalogPrefix.ROLE -> role(from);
+            case CatalogPrefix.DATABASE -> database(from);
             case CatalogPrefix.COMMENT ->
                     Comment.fromStored(from.number(), from.number(), from.number(), from.text());
             case CatalogPrefix.GRANTS ->
@@ -183,6 +186,29 @@ public final class CatalogCodec {
 
     private static Grants.Grant grant(CatalogFieldReader from) {
         return new Grants.Grant(from.number(), from.number(), from.text(), from.text());
+    }
+
+    private static void database(CatalogFieldWriter to, PgDatabase database) {
+        to.number(database.oid())
+                .text(database.name())
+                .number(database.owner())
+                .flag(database.isTemplate())
+                .flag(database.allowsConnections())
+                .number(database.connectionLimit())
+                .text(database.collate())
+                .text(database.ctype());
+    }
+
+    private static PgDatabase database(CatalogFieldReader from) {
+        return new PgDatabase(
+                from.number(),
+                from.text(),
+                from.number(),
+                from.flag(),
+                from.flag(),
+                from.number(),
+                from.text(),
+                from.text());
     }
 
     private static void role(CatalogFieldWriter to, Role role) {

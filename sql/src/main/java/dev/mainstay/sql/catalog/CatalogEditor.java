@@ -5,8 +5,10 @@ import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ public final class CatalogEditor {
     private int creation;
 
     private CatalogSnapshot view;
+    private boolean isDatabaseLocked;
 
     /// @param before the catalog as the statement found it, with its search path
     public CatalogEditor(
@@ -72,7 +75,16 @@ public final class CatalogEditor {
 
     /// Returns the newest catalog that this node has, without this transaction's changes.
     public CatalogSnapshot newestCommitted() {
-        return session.newest(database, Recency.STRICT);
+        return newestCommitted(before.databaseOid());
+    }
+
+    /// Like [#newestCommitted()], for any database.
+    public CatalogSnapshot newestCommitted(int databaseOid) {
+        return session.newest(database, databaseOid, Recency.STRICT);
+    }
+
+    private byte[] stored(Key key) {
+        return CatalogKeys.stored(before.databaseOid(), key).bytes();
     }
 
     /// Returns the objects that other transactions have created or changed between the snapshot and
@@ -96,12 +108,12 @@ public final class CatalogEditor {
     }
 
     private void lock(Key key, RowLockMode strength) {
-        transaction.lock(key.bytes(), strength, LockWait.BLOCK);
-        var newest = transaction.getNewest(key.bytes());
+        transaction.lock(stored(key), strength, LockWait.BLOCK);
+        var newest = transaction.getNewest(stored(key));
         if (newest != null && newest.revision() == 0) {
             return;
         }
-        var seen = transaction.getCommitted(key.bytes());
+        var seen = transaction.getCommitted(stored(key));
         boolean isUnchanged =
                 (seen == null ? newest == null : seen.isSame(newest)) && isAsInSnapshot(key);
         if (!isUnchanged && !isDeletedHere(key)) {
@@ -117,7 +129,7 @@ public final class CatalogEditor {
 
     /// Returns whether this transaction has deleted the object.
     private boolean isDeletedHere(Key key) {
-        return transaction.getNewest(key.bytes()) == null && session.hasTouched(transaction, key);
+        return transaction.getNewest(stored(key)) == null && session.hasTouched(transaction, key);
     }
 
     /// Stores an object, new or changed.
@@ -140,16 +152,64 @@ public final class CatalogEditor {
     /// writer wins, so that an automatic ANALYZE delays and fails nobody.
     private void claim(CatalogObject object, RowLockMode strength) {
         if (!(object instanceof TableStatistics)) {
+            lockDatabase(object);
             lock(object.key(), strength);
-            transaction.readSet().expectCurrent(object.key().bytes());
+            transaction.readSet().expectCurrent(stored(object.key()));
         }
+    }
+
+    /// Keeps DROP DATABASE waiting while this transaction changes one of the database's objects.
+    private void lockDatabase(CatalogObject object) {
+        if (isDatabaseLocked || CatalogKeys.isShared(object.key())) {
+            return;
+        }
+        var key = PgDatabase.key(before.databaseOid());
+        transaction.lock(key.bytes(), RowLockMode.KEY_SHARE, LockWait.BLOCK);
+        if (CatalogStore.decode(key, transaction.getNewest(key.bytes())) == null) {
+            throw PgDatabase.dropped();
+        }
+        isDatabaseLocked = true;
+    }
+
+    /// Stores all own objects of a database that this statement creates.
+    public void fill(int databaseOid, List<CatalogObject> objects) {
+        var absent = new HashSet<>(BuiltInObjects.ownKeys());
+        for (var object : objects) {
+            var key = object.key();
+            absent.remove(key);
+            if (!object.equals(BuiltInObjects.all().get(key))) {
+                transaction.put(
+                        CatalogKeys.stored(databaseOid, key).bytes(),
+                        CatalogCodec.encode(object, database::require));
+                for (var name : NameKeys.of(object)) {
+                    transaction.put(CatalogKeys.stored(databaseOid, name).bytes(), NOTHING);
+                }
+            }
+        }
+        for (var key : absent) {
+            transaction.put(CatalogKeys.stored(databaseOid, key).bytes(), CatalogCodec.absent());
+        }
+    }
+
+    /// Deletes all own objects of a database that this statement drops.
+    public void empty(int databaseOid, List<CatalogObject> objects) {
+        var keys = new HashSet<>(BuiltInObjects.ownKeys());
+        for (var object : objects) {
+            keys.add(object.key());
+            keys.addAll(NameKeys.of(object));
+            if (object instanceof Relation table) {
+                // An automatic ANALYZE takes no lock, and may store statistics at any moment.
+                keys.add(CatalogKeys.object(CatalogPrefix.STATISTICS, table.oid()));
+            }
+        }
+        keys.forEach(key -> transaction.delete(CatalogKeys.stored(databaseOid, key).bytes()));
     }
 
     private void write(Key key, byte @Nullable [] value, @Nullable CatalogObject object) {
         if (value == null) {
-            transaction.delete(key.bytes());
+            transaction.delete(stored(key));
         } else {
-            transaction.put(key.bytes(), value);
+            transaction.put(stored(key), value);
         }
         transaction.put(CatalogKeys.EPOCH.bytes(), session.touch(transaction, key));
         view =
@@ -163,18 +223,18 @@ public final class CatalogEditor {
         var fresh = NameKeys.of(next);
         for (var name : old) {
             if (!fresh.contains(name)) {
-                transaction.lock(name.bytes(), RowLockMode.UPDATE, LockWait.BLOCK);
-                transaction.delete(name.bytes());
+                transaction.lock(stored(name), RowLockMode.UPDATE, LockWait.BLOCK);
+                transaction.delete(stored(name));
             }
         }
         for (var name : fresh) {
             if (!old.contains(name)) {
-                transaction.lock(name.bytes(), RowLockMode.UPDATE, LockWait.BLOCK);
-                if (isTakenByOthers(name.bytes())) {
+                transaction.lock(stored(name), RowLockMode.UPDATE, LockWait.BLOCK);
+                if (isTakenByOthers(stored(name))) {
                     throw new CatalogChangedException();
                 }
-                transaction.readSet().expectAbsent(name.bytes());
-                transaction.put(name.bytes(), NOTHING);
+                transaction.readSet().expectAbsent(stored(name));
+                transaction.put(stored(name), NOTHING);
             }
         }
     }
@@ -189,7 +249,7 @@ public final class CatalogEditor {
     ///
     /// @param kind the object's `CatalogPrefix`; indexes share the names of relations
     public boolean isTaken(byte kind, int namespace, String name) {
-        var key = CatalogKeys.name(kind, namespace, name).bytes();
+        var key = stored(CatalogKeys.name(kind, namespace, name));
         transaction.lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
         if (transaction.getNewest(key) != null) {
             return true;

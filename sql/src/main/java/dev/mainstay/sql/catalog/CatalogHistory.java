@@ -1,7 +1,6 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.statemachine.mvcc.Key;
-import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -37,7 +36,8 @@ public final class CatalogHistory {
         }
         synchronized (kept) {
             for (var known : kept) {
-                if (known.catalog.epoch() == epoch) {
+                if (known.catalog.epoch() == epoch
+                        && known.catalog.databaseOid() == present.databaseOid()) {
                     return known.catalog;
                 }
             }
@@ -63,20 +63,22 @@ public final class CatalogHistory {
     private static Loaded load(ReadView view, long revision, long epoch, CatalogSnapshot present) {
         var objects = new HashMap<Key, CatalogObject>(BuiltInObjects.all());
         long[] stored = {0};
-        view.scan(
-                new KeyRange(CatalogKeys.OBJECTS, CatalogKeys.OBJECTS_END),
-                revision,
-                false,
-                (key, version) -> {
-                    var object = CatalogCodec.decode(key.bytes(), version.value(), 0);
-                    if (object == null) {
-                        objects.remove(key);
-                    } else {
-                        objects.put(key, object);
-                        stored[0] += key.bytes().length + version.value().length;
-                    }
-                    return true;
-                });
+        for (var range : CatalogKeys.ranges(present.databaseOid())) {
+            view.scan(
+                    range,
+                    revision,
+                    false,
+                    (storedKey, version) -> {
+                        var key = CatalogKeys.inDatabase(present.databaseOid(), storedKey);
+                        if (key != null) {
+                            objects.compute(
+                                    key,
+                                    (_, _) -> CatalogCodec.decode(key.bytes(), version.value(), 0));
+                            stored[0] += key.bytes().length + version.value().length;
+                        }
+                        return true;
+                    });
+        }
         var keys = new HashSet<>(objects.keySet());
         present.objects().forEach(object -> keys.add(object.key()));
         keys.removeIf(key -> Objects.equals(objects.get(key), present.object(key)));

@@ -10,6 +10,7 @@ public sealed interface CatalogObject
                 DefaultGrants,
                 Extension,
                 Grants,
+                PgDatabase,
                 RoleMembership,
                 Relation,
                 RoleSettings,
@@ -17,6 +18,7 @@ public sealed interface CatalogObject
                 TableStatistics,
                 UserType {
 
-    /// Returns the object's key, which never changes.
+    /// Returns the object's key within its database, which never changes. The store has the object
+    /// under [CatalogKeys#stored].
     Key key();
 }

@@ -23,11 +23,7 @@ public final class CatalogSnapshot implements CatalogView {
     static final List<Integer> DEFAULT_SEARCH_PATH =
             List.of(BuiltInObjects.PG_CATALOG, BuiltInObjects.PUBLIC);
 
-    /// The catalog of a new database.
-    static final CatalogSnapshot INITIAL =
-            new CatalogSnapshot(
-                    CatalogContents.INITIAL, 0, DEFAULT_SEARCH_PATH, BuiltInObjects.PUBLIC, null);
-
+    private final int database;
     private final CatalogContents contents;
     private final long epoch;
     private final List<Integer> searchPath;
@@ -41,11 +37,13 @@ public final class CatalogSnapshot implements CatalogView {
     private record Sources(CatalogSnapshot seen, CatalogSnapshot newest) {}
 
     private CatalogSnapshot(
+            int database,
             CatalogContents contents,
             long epoch,
             List<Integer> searchPath,
             int creationNamespace,
             @Nullable Sources sources) {
+        this.database = database;
         this.sources = sources;
         this.contents = contents;
         this.epoch = epoch;
@@ -53,11 +51,22 @@ public final class CatalogSnapshot implements CatalogView {
         this.creationNamespace = creationNamespace;
     }
 
-    /// Returns a new database's catalog plus these objects.
+    /// Returns the catalog of a database for which nothing is stored.
+    static CatalogSnapshot initial(int database) {
+        return new CatalogSnapshot(
+                database,
+                CatalogContents.INITIAL,
+                0,
+                DEFAULT_SEARCH_PATH,
+                BuiltInObjects.PUBLIC,
+                null);
+    }
+
+    /// Returns a new cluster's catalog plus these objects.
     public static CatalogSnapshot of(Collection<? extends CatalogObject> objects, long epoch) {
         var all = new HashMap<Key, CatalogObject>();
         objects.forEach(object -> all.put(object.key(), object));
-        return INITIAL.with(all.keySet(), all::get, epoch);
+        return initial(BuiltInObjects.FIRST_DATABASE).with(all.keySet(), all::get, epoch);
     }
 
     /// Returns the catalog in which these keys have other objects, with the default search path.
@@ -66,6 +75,7 @@ public final class CatalogSnapshot implements CatalogView {
     CatalogSnapshot with(
             Collection<Key> keys, Function<Key, @Nullable CatalogObject> now, long nextEpoch) {
         return new CatalogSnapshot(
+                database,
                 contents.with(keys, now),
                 nextEpoch,
                 DEFAULT_SEARCH_PATH,
@@ -78,7 +88,12 @@ public final class CatalogSnapshot implements CatalogView {
     /// @param newest the committed catalog from which this one was adjusted
     CatalogSnapshot over(CatalogSnapshot seen, CatalogSnapshot newest) {
         return new CatalogSnapshot(
-                contents, epoch, searchPath, creationNamespace, new Sources(seen, newest));
+                database,
+                contents,
+                epoch,
+                searchPath,
+                creationNamespace,
+                new Sources(seen, newest));
     }
 
     /// Returns the keys under which the catalogs have different objects. That is quick for two
@@ -101,7 +116,7 @@ public final class CatalogSnapshot implements CatalogView {
 
     /// Returns the same catalog with another [CatalogView#searchPath].
     public CatalogSnapshot withSearchPath(List<Integer> path, int creation) {
-        return new CatalogSnapshot(contents, epoch, List.copyOf(path), creation, sources);
+        return new CatalogSnapshot(database, contents, epoch, List.copyOf(path), creation, sources);
     }
 
     /// Returns the settings of ALTER SYSTEM.
@@ -113,6 +128,21 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Nullable CatalogObject object(Key key) {
         return contents.objects.get(key);
+    }
+
+    @Override
+    public int databaseOid() {
+        return database;
+    }
+
+    @Override
+    public @Nullable PgDatabase database(int oid) {
+        return (PgDatabase) object(PgDatabase.key(oid));
+    }
+
+    /// Returns the objects that belong to this database alone.
+    public List<CatalogObject> ownObjects() {
+        return objects().stream().filter(object -> !CatalogKeys.isShared(object.key())).toList();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.PgType;
@@ -7,6 +9,7 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,6 +18,43 @@ import org.jspecify.annotations.Nullable;
 /// The catalog as one statement sees it: what was committed before its snapshot, plus its own
 /// transaction's changes. Look-ups take case-folded names, and return null for what does not exist.
 public interface CatalogView {
+
+    /// Returns the oid of the database whose objects this catalog has. Roles, databases and what
+    /// describes them are in the catalogs of all databases.
+    int databaseOid();
+
+    @Nullable PgDatabase database(int oid);
+
+    /// Returns all databases; the one that began as `postgres` comes first.
+    default List<PgDatabase> databases() {
+        return objects(CatalogPrefix.DATABASE).stream()
+                .map(PgDatabase.class::cast)
+                .sorted(Comparator.comparing(one -> one.oid() != BuiltInObjects.FIRST_DATABASE))
+                .toList();
+    }
+
+    default @Nullable PgDatabase database(String name) {
+        return databases().stream().filter(one -> one.name().equals(name)).findAny().orElse(null);
+    }
+
+    /// Returns a database, or throws 3D000.
+    default PgDatabase requireDatabase(String name) {
+        var database = database(name);
+        if (database == null) {
+            throw new SqlException(
+                    SqlState.INVALID_CATALOG_NAME, "database \"" + name + "\" does not exist");
+        }
+        return database;
+    }
+
+    /// Returns the database of [#databaseOid], or throws 57P04 if it has been dropped.
+    default PgDatabase currentDatabase() {
+        var database = database(databaseOid());
+        if (database == null) {
+            throw PgDatabase.dropped();
+        }
+        return database;
+    }
 
     @Nullable Relation relation(int oid);
 

@@ -23,6 +23,7 @@ final class NameKeys {
                     Set.of(CatalogKeys.name(CatalogPrefix.ROUTINE, f.namespace(), f.signature()));
             case Namespace n -> Set.of(CatalogKeys.name(CatalogPrefix.SCHEMA, 0, n.name()));
             case Role r -> Set.of(CatalogKeys.name(CatalogPrefix.ROLE, 0, r.name()));
+            case PgDatabase d -> Set.of(CatalogKeys.name(CatalogPrefix.DATABASE, 0, d.name()));
             case Comment _, Grants _, DefaultGrants _, RoleMembership _, RoleSettings _ -> Set.of();
             case TableStatistics _, Extension _ -> Set.of();
         };

@@ -9,6 +9,7 @@ import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.kind.TriggerFiring;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -379,5 +380,12 @@ public record Relation(
                 || value.startsWith("y")
                 || value.equals("on")
                 || value.equals("1");
+    }
+
+    /// Returns the storage numbers under which the relation has keys.
+    public List<Integer> storages() {
+        var storages = new ArrayList<Integer>(storage == 0 ? List.of() : List.of(storage));
+        indexes.stream().filter(index -> !index.holdsRows()).forEach(i -> storages.add(i.storage));
+        return storages;
     }
 }

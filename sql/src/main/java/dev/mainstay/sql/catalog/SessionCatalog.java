@@ -89,7 +89,7 @@ public final class SessionCatalog {
             return seen;
         }
         var committed = committed(transaction);
-        var newest = newest(database, transaction.recency());
+        var newest = newest(database, transaction.databaseOid(), transaction.recency());
         if (newest.epoch() <= committed.epoch()) {
             return seen;
         }
@@ -98,7 +98,7 @@ public final class SessionCatalog {
             var objects = NewestCatalog.adjustments(committed, newest);
             if (transaction.equals(owner)) {
                 for (var key : touched) {
-                    if (transaction.tables().hasWritten(key.bytes())) {
+                    if (transaction.tables().hasWritten(stored(transaction, key))) {
                         objects.put(key, seen.object(key));
                     }
                 }
@@ -110,16 +110,25 @@ public final class SessionCatalog {
         return known.snapshot;
     }
 
-    /// Returns the newest committed catalog that this node has.
-    CatalogSnapshot newest(Database database, Recency recency) {
-        var reader = database.begin(Isolation.READ_COMMITTED, true, 0);
+    /// Returns the newest committed catalog of a database that this node has.
+    public CatalogSnapshot newest(Database database, int oid, Recency recency) {
+        var reader = database.begin(Isolation.READ_COMMITTED, true, 0, database.newSession(0, oid));
         try {
             reader.setRecency(recency);
             reader.beginStatement(false);
-            return store.committed(reader, null);
+            return ofReader(reader);
         } finally {
             database.rollback(reader);
         }
+    }
+
+    /// Returns the catalog that another, read-only transaction sees, in any database.
+    public CatalogSnapshot ofReader(Transaction reader) {
+        return store.committed(reader, null);
+    }
+
+    private static byte[] stored(Transaction transaction, Key key) {
+        return CatalogKeys.stored(transaction.databaseOid(), key).bytes();
     }
 
     /// Returns the own change that wrote a version of the epoch key, or null.
@@ -142,8 +151,9 @@ public final class SessionCatalog {
                 .with(
                         keys,
                         key ->
-                                transaction.tables().hasWritten(key.bytes())
-                                        ? CatalogStore.decode(key, transaction.get(key.bytes()))
+                                transaction.tables().hasWritten(stored(transaction, key))
+                                        ? CatalogStore.decode(
+                                                key, transaction.get(stored(transaction, key)))
                                         : committed.object(key),
                         -CHANGES.incrementAndGet());
     }
@@ -187,6 +197,6 @@ public final class SessionCatalog {
         var previous = change(transaction.getNewest(CatalogKeys.EPOCH.bytes()));
         var change = new CatalogChange(CHANGES.incrementAndGet(), key, previous);
         changes.put(change.number, change);
-        return change.epochValue();
+        return change.epochValue(transaction.databaseOid());
     }
 }

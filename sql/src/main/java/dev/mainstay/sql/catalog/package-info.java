@@ -6,12 +6,12 @@
 /// Start at [CatalogView] for reading, [CatalogEditor] for writing, and [Relation].
 ///
 /// - Descriptors: [CatalogObject], [Relation], [StoredSql], [Routine], [UserType], [Extension],
-///   [Comment], [TableStatistics], [ObjectAddress], [DerivedOids].
+///   [PgDatabase], [Comment], [TableStatistics], [ObjectAddress], [DerivedOids].
 /// - Roles and privileges: [Grants], [DefaultGrants], [RoleMembership], [RoleSettings],
 ///   [Privileges], [StoredRoles].
-/// - Snapshots: [CatalogStore], [SessionCatalog], [CatalogSnapshot], [CatalogContents],
-///   [UserTypes], [NewestCatalog], [CatalogHistory], [CatalogChangedException], [CatalogChange],
-///   [PersistentMap], [MentionedOids].
+/// - Snapshots: [CatalogStore], [CatalogCache], [SessionCatalog], [CatalogSnapshot],
+///   [CatalogContents], [UserTypes], [NewestCatalog], [CatalogHistory], [CatalogChangedException],
+///   [CatalogChange], [PersistentMap], [MentionedOids].
 /// - Disk format: [CatalogKeys], [NameKeys], [CatalogCodec], [RelationCodec], [RoutineCodec],
 ///   [CatalogFieldWriter], [CatalogFieldReader], [KeyVersions].
 /// - Built in: [BuiltInObjects], [SystemRelations], [SystemViews], [ClusterRelations], [EtcdTable].

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.DeadRanges;
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -173,7 +174,7 @@ final class TransactionRows {
 
     /// Emits DROP or TRUNCATE if the key is the descriptor of a table that lost its storage.
     private void table(ChangeSet part, Key key) {
-        int oid = CatalogKeys.relation(key);
+        int oid = CatalogKeys.relation(then.databaseOid(), key);
         if (oid == 0 || !told.add(oid)) {
             return;
         }
@@ -196,7 +197,7 @@ final class TransactionRows {
             return true;
         }
         // Among intents, the load's marker precedes the table's descriptor.
-        table(part, CatalogKeys.relation(table.oid()));
+        table(part, Key.wrap(DatabaseKeys.descriptor(then.databaseOid(), table.oid())));
         whole.add(storage);
         long newest = view.position().revision();
         var today = changes.catalogs.at(view, newest, present).relation(table.oid());

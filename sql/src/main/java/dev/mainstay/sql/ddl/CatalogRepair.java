@@ -70,8 +70,7 @@ public final class CatalogRepair {
             changed.isValid &= index.oid() != oid || !KeyVersions.isOutdated(index, catalog);
             return changed.build();
         });
-        transaction.lockTable(
-                table.oid(), table.key().bytes(), TableLockMode.SHARE, LockWait.BLOCK);
+        transaction.tables().lock(table.oid(), TableLockMode.SHARE, LockWait.BLOCK);
         editor.put(draft.build());
     }
 

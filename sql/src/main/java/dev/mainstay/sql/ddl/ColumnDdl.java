@@ -153,7 +153,7 @@ final class ColumnDdl {
 
     /// Resolves the COLLATE clause of a column, domain or index key of this type.
     static int collation(DdlStatement ddl, int type, List<String> name, int location) {
-        int found = Collations.find(name, location);
+        int found = Collations.find(name, ddl.view(), location);
         if (TypeStorage.of(type, ddl.view()).collation() == 0) {
             throw new SqlException(
                             SqlState.DATATYPE_MISMATCH,

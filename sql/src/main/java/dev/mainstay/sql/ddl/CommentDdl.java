@@ -80,15 +80,11 @@ final class CommentDdl {
                 ddl.permissions().checkOwner(extension);
                 yield new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, extension.oid(), 0);
             }
-            case DATABASE -> {
-                if (!names.getFirst().equals(BuiltInObjects.DATABASE_NAME)) {
-                    throw new SqlException(
-                            SqlState.INVALID_CATALOG_NAME,
-                            "database \"" + names.getFirst() + "\" does not exist");
-                }
-                ddl.permissions().checkDatabaseOwner();
-                yield new ObjectAddress(BuiltInObjects.CLASS_DATABASE, BuiltInObjects.DATABASE, 0);
-            }
+            case DATABASE ->
+                    new ObjectAddress(
+                            BuiltInObjects.CLASS_DATABASE,
+                            new DatabaseDdl(ddl).owned(names.getFirst()).oid(),
+                            0);
             default -> throw SqlException.unsupported("COMMENT ON " + type.keywords());
         };
     }

@@ -1,56 +1,188 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.ast.Expression.AConst;
-import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
+import dev.mainstay.sql.ast.ObjectStmt.AlterDatabaseSetStmt;
+import dev.mainstay.sql.ast.ObjectStmt.AlterDatabaseStmt;
+import dev.mainstay.sql.ast.ObjectStmt.CreatedbStmt;
+import dev.mainstay.sql.ast.ObjectStmt.DropdbStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogObject;
+import dev.mainstay.sql.catalog.Comment;
+import dev.mainstay.sql.catalog.Grants;
+import dev.mainstay.sql.catalog.PgDatabase;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.setting.SettingList;
-import java.util.ArrayList;
+import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import java.util.Objects;
 
-/// Resolves the name of the only database, and formats the values of stored settings.
+/// CREATE, ALTER and DROP DATABASE, like PostgreSQL's `dbcommands.c`.
 final class DatabaseDdl {
 
-    private DatabaseDdl() {}
+    private final DdlStatement ddl;
 
-    static int get(String name) {
-        if (!name.equals(BuiltInObjects.DATABASE_NAME)) {
-            throw new SqlException(
-                    SqlState.INVALID_CATALOG_NAME, "database \"" + name + "\" does not exist");
-        }
-        return BuiltInObjects.DATABASE;
+    DatabaseDdl(DdlStatement ddl) {
+        this.ddl = ddl;
     }
 
-    /// Refuses ALTER DATABASE … RENAME: as in PostgreSQL, a session cannot rename its own database,
-    /// and there is no other.
-    static void refuseRename(DdlStatement ddl, String old, String name) {
-        var _ = get(old);
-        ddl.permissions().checkDatabaseOwner();
-        ddl.permissions().checkRenameDatabase();
-        if (name.equals(old)) {
+    /// Returns a database that the current role owns. Throws 3D000 or 42501.
+    PgDatabase owned(String name) {
+        var database = ddl.view().requireDatabase(name);
+        ddl.permissions().checkOwner(database);
+        return database;
+    }
+
+    void create(CreatedbStmt statement) {
+        var options = new DatabaseOptions(statement.options(), DatabaseOptions.OF_CREATE);
+        var ownerName = options.text("owner");
+        int owner = ownerName == null ? ddl.owner() : ddl.role(ownerName);
+        ddl.permissions().checkCreatesDatabases("create database");
+        ddl.permissions().checkMember(owner);
+        var template = template(Objects.requireNonNullElse(options.text("template"), "template1"));
+        ddl.context.database().require(Feature.DATABASES);
+        var database =
+                options.applyTo(
+                        new PgDatabase(
+                                ddl.newOid(),
+                                statement.dbname(),
+                                owner,
+                                false,
+                                true,
+                                -1,
+                                template.collate(),
+                                template.ctype()));
+        checkFree(database.name());
+        ddl.locks.lockShared(template);
+        if (template.allowsConnections()) {
+            checkUnused(template, "source database", false);
+        }
+        ddl.put(database);
+        DatabaseCopy.run(ddl, template.oid(), database.oid());
+    }
+
+    private PgDatabase template(String name) {
+        var template = ddl.view().database(name);
+        if (template == null) {
+            throw new SqlException(
+                    SqlState.INVALID_CATALOG_NAME,
+                    "template database \"" + name + "\" does not exist");
+        }
+        if (!template.isTemplate() && !ddl.permissions().hasPrivilegesOf(template.owner())) {
+            throw DdlPermissions.denied("permission denied to copy database \"" + name + "\"");
+        }
+        return template;
+    }
+
+    private void checkFree(String name) {
+        if (ddl.view().database(name) != null
+                || ddl.editor.isTaken(CatalogPrefix.DATABASE, 0, name)) {
             throw new SqlException(
                     SqlState.DUPLICATE_DATABASE, "database \"" + name + "\" already exists");
         }
-        throw new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED, "current database cannot be renamed");
     }
 
-    /// Returns the arguments of SET as one text.
-    static String value(VariableSetStmt set) {
-        var name = String.valueOf(set.name());
-        if (SettingList.find(name) == null && name.indexOf('.') < 0) {
+    /// Throws 55006 if other sessions, on any member, stay connected to the database.
+    private void checkUnused(PgDatabase database, String what, boolean isForced) {
+        int others = ddl.context.env().session().signals().awaitUnused(database.oid(), isForced);
+        if (others > 0) {
             throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "unrecognized configuration parameter \"" + name + "\"");
+                            SqlState.OBJECT_IN_USE,
+                            "%s \"%s\" is being accessed by other users"
+                                    .formatted(what, database.name()))
+                    .withDetail(
+                            others == 1
+                                    ? "There is 1 other session using the database."
+                                    : "There are %d other sessions using the database."
+                                            .formatted(others));
         }
-        var texts = new ArrayList<String>();
-        for (var argument : set.args()) {
-            if (!(argument instanceof AConst constant)) {
-                throw DdlErrors.invalidParameter("invalid value for parameter \"" + name + "\"");
+    }
+
+    void alter(AlterDatabaseStmt statement) {
+        var options = new DatabaseOptions(statement.options(), DatabaseOptions.OF_ALTER);
+        var database = owned(statement.dbname());
+        var changed = options.applyTo(database);
+        if (isCurrent(database) && database.allowsConnections() && !changed.allowsConnections()) {
+            throw DdlErrors.invalidParameter("cannot disallow connections for current database");
+        }
+        ddl.put(changed);
+    }
+
+    void set(AlterDatabaseSetStmt statement) {
+        new RoleDdl(ddl).set(owned(statement.dbname()).oid(), 0, statement.setstmt());
+    }
+
+    void rename(String old, String name) {
+        var database = owned(old);
+        ddl.permissions().checkCreatesDatabases("rename database");
+        checkFree(name);
+        if (isCurrent(database)) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED, "current database cannot be renamed");
+        }
+        checkUnused(database, "database", false);
+        ddl.put(database.with(name, database.owner()));
+    }
+
+    void changeOwner(String name, int owner) {
+        var database = ddl.view().requireDatabase(name);
+        if (database.owner() != owner) {
+            ddl.permissions().checkOwner(database);
+            ddl.permissions().checkMember(owner);
+            ddl.permissions().checkCreatesDatabases("change owner of database");
+            ddl.put(database.with(name, owner));
+        }
+    }
+
+    private boolean isCurrent(PgDatabase database) {
+        return database.oid() == ddl.view().databaseOid();
+    }
+
+    void drop(DropdbStmt statement) {
+        if (statement.missingOk() && ddl.view().database(statement.dbname()) == null) {
+            ddl.notice("database \"" + statement.dbname() + "\" does not exist, skipping");
+            return;
+        }
+        var database = owned(statement.dbname());
+        if (database.isTemplate()) {
+            throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "cannot drop a template database");
+        }
+        if (isCurrent(database)) {
+            throw new SqlException(
+                    SqlState.OBJECT_IN_USE, "cannot drop the currently open database");
+        }
+        ddl.context.database().require(Feature.DATABASES);
+        checkUnused(database, "database", !statement.options().isEmpty());
+        // A session may have connected since, or run on a member that did not answer. The lock on
+        // the database stops its DDL, and the locks on the tables stop its writes.
+        ddl.drop(database);
+        var objects = ddl.editor.newestCommitted(database.oid()).ownObjects();
+        for (var object : objects) {
+            if (object instanceof Relation relation) {
+                dropRows(database, relation);
             }
-            texts.add(constant.val().text());
         }
-        var setting = SettingList.find(name);
-        return setting == null ? String.join(", ", texts) : setting.join(texts);
+        ddl.editor.empty(database.oid(), objects);
+        ddl.view().objects().stream()
+                .filter(object -> describes(object, database))
+                .toList()
+                .forEach(ddl::drop);
+    }
+
+    private void dropRows(PgDatabase database, Relation relation) {
+        ddl.context.transaction().tables().lockExclusivelyIn(database.oid(), relation.oid());
+        for (int storage : relation.storages()) {
+            ddl.rewrite().discard(ddl.rewriteContext(), storage);
+        }
+    }
+
+    private static boolean describes(CatalogObject object, PgDatabase database) {
+        int oid = database.oid();
+        return switch (object) {
+            case RoleSettings settings -> settings.database() == oid;
+            case Comment c -> c.catalog() == BuiltInObjects.CLASS_DATABASE && c.object() == oid;
+            case Grants g -> g.catalog() == BuiltInObjects.CLASS_DATABASE && g.object() == oid;
+            default -> false;
+        };
     }
 }

@@ -61,11 +61,7 @@ final class DdlDispatcher {
             case ObjectStmt.AlterDomainStmt domain -> new DomainDdl(ddl).alter(domain);
             case ObjectStmt.CreateExtensionStmt extension ->
                     new ExtensionDdl(ddl).create(extension);
-            case ObjectStmt.AlterDatabaseSetStmt alter -> {
-                int database = DatabaseDdl.get(alter.dbname());
-                ddl.permissions().checkDatabaseOwner();
-                new RoleDdl(ddl).set(database, 0, alter.setstmt());
-            }
+            case ObjectStmt.AlterDatabaseSetStmt alter -> new DatabaseDdl(ddl).set(alter);
             case ObjectStmt.CreateRangeStmt _ ->
                     throw SqlException.unsupported("CREATE TYPE … AS RANGE");
             case ObjectStmt.CreateFunctionStmt create -> new CreateRoutine(ddl).run(create);
@@ -73,15 +69,9 @@ final class DdlDispatcher {
             case ObjectStmt.AlterFunctionStmt alter -> new CreateRoutine(ddl).run(alter);
             case ObjectStmt.ReturnStmt _ -> throw SqlException.unsupported("RETURN");
             case ObjectStmt.DoStmt _ -> throw SqlException.unsupported("DO");
-            case ObjectStmt.CreatedbStmt _ -> throw SqlException.unsupported("CREATE DATABASE");
-            case ObjectStmt.DropdbStmt drop -> {
-                if (!drop.missingOk()) {
-                    DatabaseDdl.get(drop.dbname());
-                    throw SqlException.unsupported("DROP DATABASE");
-                }
-                ddl.notice("database \"" + drop.dbname() + "\" does not exist, skipping");
-            }
-            case ObjectStmt.AlterDatabaseStmt _ -> throw SqlException.unsupported("ALTER DATABASE");
+            case ObjectStmt.CreatedbStmt create -> new DatabaseDdl(ddl).create(create);
+            case ObjectStmt.DropdbStmt drop -> new DatabaseDdl(ddl).drop(drop);
+            case ObjectStmt.AlterDatabaseStmt alter -> new DatabaseDdl(ddl).alter(alter);
         }
     }
 

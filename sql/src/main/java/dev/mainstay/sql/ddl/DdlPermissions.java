@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
@@ -110,15 +111,16 @@ final class DdlPermissions {
         }
     }
 
-    void checkRenameDatabase() {
+    /// Checks the attribute CREATEDB, which the action needs.
+    void checkCreatesDatabases(String action) {
         if (!user.isSuperuser() && !user.createsDatabases()) {
-            throw denied("permission denied to rename database");
+            throw denied("permission denied to " + action);
         }
     }
 
-    void checkDatabaseOwner() {
-        if (!hasPrivilegesOf(BuiltInObjects.SUPERUSER)) {
-            throw denied("must be owner of database " + BuiltInObjects.DATABASE_NAME);
+    void checkOwner(PgDatabase database) {
+        if (!hasPrivilegesOf(database.owner())) {
+            throw denied("must be owner of database " + database.name());
         }
     }
 
@@ -147,10 +149,14 @@ final class DdlPermissions {
     }
 
     void checkTemporary() {
-        if (!privileges(user).has(RolePrivileges.DATABASE, AclPrivilege.TEMPORARY, false)) {
+        if (!privileges(user)
+                .has(
+                        RolePrivileges.database(ddl.view().currentDatabase()),
+                        AclPrivilege.TEMPORARY,
+                        false)) {
             throw denied(
                     "permission denied to create temporary tables in database \""
-                            + BuiltInObjects.DATABASE_NAME
+                            + ddl.view().currentDatabase().name()
                             + "\"");
         }
     }
@@ -181,12 +187,16 @@ final class DdlPermissions {
 
     void checkCreateSchema() {
         if (!createsInDatabase()) {
-            throw denied("permission denied for database " + BuiltInObjects.DATABASE_NAME);
+            throw denied("permission denied for database " + ddl.view().currentDatabase().name());
         }
     }
 
     private boolean createsInDatabase() {
-        return privileges(user).has(RolePrivileges.DATABASE, AclPrivilege.CREATE, false);
+        return privileges(user)
+                .has(
+                        RolePrivileges.database(ddl.view().currentDatabase()),
+                        AclPrivilege.CREATE,
+                        false);
     }
 
     void checkMember(int role) {

@@ -265,9 +265,9 @@ final class DdlStatement {
         return allows(Feature.MORE_KEY_TYPES) ? 1 : 0;
     }
 
-    private static void checkDatabase(RangeVar name) {
+    private void checkDatabase(RangeVar name) {
         var database = name.catalogname();
-        if (database != null && !database.equals(BuiltInObjects.DATABASE_NAME)) {
+        if (database != null && !database.equals(view().currentDatabase().name())) {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED,
                     "cross-database references are not implemented: \"" + name.text() + "\"");

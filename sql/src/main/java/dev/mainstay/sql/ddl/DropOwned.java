@@ -120,6 +120,7 @@ final class DropOwned {
                     case BuiltInObjects.CLASS_PROCEDURE -> view.routine(oid);
                     case BuiltInObjects.CLASS_TYPE -> view.userType(oid);
                     case BuiltInObjects.CLASS_NAMESPACE -> view.namespace(oid);
+                    case BuiltInObjects.CLASS_DATABASE -> view.database(oid);
                     default -> null;
                 };
         var target = object == null ? null : OwnerGrants.target(object);

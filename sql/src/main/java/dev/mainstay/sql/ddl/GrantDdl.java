@@ -131,15 +131,7 @@ final class GrantDdl {
                 }
                 yield RolePrivileges.schema(namespace);
             }
-            case DATABASE -> {
-                int database = DatabaseDdl.get(names.getFirst());
-                yield new Target(
-                        BuiltInObjects.CLASS_DATABASE,
-                        database,
-                        0,
-                        AclKind.DATABASE,
-                        BuiltInObjects.SUPERUSER);
-            }
+            case DATABASE -> RolePrivileges.database(ddl.view().requireDatabase(names.getFirst()));
             case TYPE, DOMAIN -> {
                 var user = new TypeDdl(ddl).get(names);
                 if (user == null) {
@@ -300,8 +292,12 @@ final class GrantDdl {
             var routine = ddl.view().routine(target.object());
             return routine == null ? "function" : "function " + routine.name();
         }
+        if (target.catalog() == BuiltInObjects.CLASS_DATABASE) {
+            var database = ddl.view().database(target.object());
+            return database == null ? "database" : "database " + database.name();
+        }
         var type = ddl.view().userType(target.object());
-        return type == null ? "database " + BuiltInObjects.DATABASE_NAME : "type " + type.name();
+        return type == null ? "type" : "type " + type.name();
     }
 
     private GrantList changed(

@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
@@ -58,7 +59,7 @@ final class ObjectLocks {
 
     /// Locks a relation that the statement is about to change.
     void lock(Relation relation, int mode) {
-        transaction.lockTable(relation.oid(), relation.key().bytes(), mode, LockWait.BLOCK);
+        transaction.tables().lock(relation.oid(), mode, LockWait.BLOCK);
         lockedRelations.add(relation.oid());
         if (mode == TableLockMode.ACCESS_EXCLUSIVE) {
             lockExclusively(relation);
@@ -126,11 +127,7 @@ final class ObjectLocks {
     /// Locks an object against being dropped or renamed.
     void lockShared(CatalogObject needed) {
         if (needed instanceof Relation relation) {
-            transaction.lockTable(
-                    relation.oid(),
-                    relation.key().bytes(),
-                    TableLockMode.ACCESS_SHARE,
-                    LockWait.BLOCK);
+            transaction.tables().lock(relation.oid(), TableLockMode.ACCESS_SHARE, LockWait.BLOCK);
         }
         editor.lock(needed, RowLockMode.KEY_SHARE);
     }
@@ -142,7 +139,7 @@ final class ObjectLocks {
             int oid = reference.object();
             if (reference.catalog() == BuiltInObjects.CLASS_RELATION
                     && Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) >= 0) {
-                var _ = transaction.tables().lockForReading(oid, CatalogKeys.relation(oid).bytes());
+                var _ = transaction.tables().lockForReading(oid);
             }
         }
         if (transaction.tables().renewView()) {
@@ -153,7 +150,8 @@ final class ObjectLocks {
     void beforeDrop(CatalogObject object) {
         switch (object) {
             case Relation relation -> lock(relation, TableLockMode.ACCESS_EXCLUSIVE);
-            case Namespace _, Routine _, UserType _, Extension _, Role _ -> lockExclusively(object);
+            case Namespace _, Routine _, UserType _, Extension _, Role _, PgDatabase _ ->
+                    lockExclusively(object);
             default -> {}
         }
     }

@@ -11,6 +11,7 @@ import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
@@ -143,7 +144,13 @@ final class ObjectReferences {
                 role(membership.role());
                 role(membership.member());
             }
-            case RoleSettings settings -> role(settings.role());
+            case RoleSettings settings -> {
+                role(settings.role());
+                if (settings.database() != RoleSettings.SYSTEM) {
+                    add(BuiltInObjects.CLASS_DATABASE, settings.database());
+                }
+            }
+            case PgDatabase database -> role(database.owner());
             // Statistics of a table that is gone are never read.
             case Role _, TableStatistics _ -> {}
         }
@@ -183,6 +190,9 @@ final class ObjectReferences {
     private @Nullable CatalogObject container(int kind, int oid) {
         if (kind == BuiltInObjects.CLASS_NAMESPACE) {
             return catalog.namespace(oid);
+        }
+        if (kind == BuiltInObjects.CLASS_DATABASE) {
+            return catalog.database(oid);
         }
         if (kind == BuiltInObjects.CLASS_PROCEDURE && Extensions.of(oid) != null) {
             return catalog.objects(CatalogPrefix.EXTENSION).stream()

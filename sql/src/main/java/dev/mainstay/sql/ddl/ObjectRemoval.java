@@ -263,13 +263,8 @@ final class ObjectRemoval {
             // An automatic ANALYZE may store statistics until this transaction commits.
             ddl.drop(new TableStatistics(oid, 0, 0, List.of()));
         }
-        if (relation.storage() != 0) {
-            ddl.rewrite().discard(ddl.rewriteContext(), relation.storage());
-        }
-        for (var index : relation.indexes()) {
-            if (!index.holdsRows()) {
-                ddl.rewrite().discard(ddl.rewriteContext(), index.storage());
-            }
+        for (int storage : relation.storages()) {
+            ddl.rewrite().discard(ddl.rewriteContext(), storage);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.Grants.Grant;
+import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
@@ -49,6 +50,7 @@ final class OwnerGrants {
         return switch (object) {
             case Relation relation when relation.kind() != RelationKind.COMPOSITE_TYPE ->
                     RolePrivileges.table(relation, 0);
+            case PgDatabase database -> RolePrivileges.database(database);
             case Routine routine -> RolePrivileges.routine(routine);
             case UserType type -> RolePrivileges.type(type);
             case Namespace schema when !schema.name().startsWith("pg_") ->

@@ -5,10 +5,14 @@ import dev.mainstay.sql.ast.ObjectStmt.AlterOwnerStmt;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogObject;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
@@ -18,6 +22,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.system.ObjectDependencies;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,33 +38,65 @@ final class OwnershipDdl {
 
     /// Describes what a role owns and what it was granted, oldest objects first.
     List<String> describeDependents(int role) {
+        var lines = describeDependents(role, ddl.view(), ddl.view().objects());
+        for (var database : ddl.editor.newestCommitted().databases()) {
+            if (database.oid() != ddl.view().databaseOid()) {
+                var other = ddl.editor.newestCommitted(database.oid());
+                int count = describeDependents(role, other, other.ownObjects()).size();
+                if (count > 0) {
+                    lines.add(
+                            "%d object%s in database %s"
+                                    .formatted(count, count == 1 ? "" : "s", database.name()));
+                }
+            }
+        }
+        return lines;
+    }
+
+    private static List<String> describeDependents(
+            int role, CatalogView catalog, Collection<CatalogObject> objects) {
         var owned = new TreeMap<Long, String>();
         var defaults = new ArrayList<String>();
-        for (var object : ddl.view().objects()) {
+        for (var object : objects) {
             switch (object) {
+                case PgDatabase d when d.owner() == role ->
+                        add(
+                                catalog,
+                                owned,
+                                "owner of ",
+                                new ObjectAddress(BuiltInObjects.CLASS_DATABASE, d.oid(), 0));
+                case Extension e when e.owner() == role ->
+                        add(
+                                catalog,
+                                owned,
+                                "owner of ",
+                                new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, e.oid(), 0));
                 case Relation r when r.owner() == role ->
-                        add(owned, "owner of ", ObjectDependencies.relation(r.oid(), 0));
+                        add(catalog, owned, "owner of ", ObjectDependencies.relation(r.oid(), 0));
                 case Namespace n when n.owner() == role ->
                         add(
+                                catalog,
                                 owned,
                                 "owner of ",
                                 new ObjectAddress(BuiltInObjects.CLASS_NAMESPACE, n.oid(), 0));
                 case Routine f when f.owner() == role ->
-                        add(owned, "owner of ", ObjectDependencies.procedure(f.oid()));
+                        add(catalog, owned, "owner of ", ObjectDependencies.procedure(f.oid()));
                 case UserType t when t.owner() == role ->
                         add(
+                                catalog,
                                 owned,
                                 "owner of ",
                                 new ObjectAddress(BuiltInObjects.CLASS_TYPE, t.oid(), 0));
                 case Grants g when g.list().stream().anyMatch(x -> x.grantee() == role) ->
                         add(
+                                catalog,
                                 owned,
                                 "privileges for ",
                                 new ObjectAddress(g.catalog(), g.object(), g.column()));
                 case DefaultGrants d when d.role() == role ->
-                        defaults.add("owner of " + describe(d));
+                        defaults.add("owner of " + describe(catalog, d));
                 case DefaultGrants d when d.list().stream().anyMatch(x -> x.grantee() == role) ->
-                        defaults.add("privileges for " + describe(d));
+                        defaults.add("privileges for " + describe(catalog, d));
                 default -> {}
             }
         }
@@ -68,18 +105,19 @@ final class OwnershipDdl {
     }
 
     /// Adds a line for an object. Ownership hides the owner's own privileges.
-    private void add(Map<Long, String> owned, String how, ObjectAddress node) {
-        var relation = ddl.view().relation(node.object());
+    private static void add(
+            CatalogView catalog, Map<Long, String> owned, String how, ObjectAddress node) {
+        var relation = catalog.relation(node.object());
         var shown =
                 relation != null && relation.kind() == RelationKind.COMPOSITE_TYPE
                         ? new ObjectAddress(BuiltInObjects.CLASS_TYPE, relation.rowType(), 0)
                         : node;
-        var line = how + new ObjectDescriptions(ddl.view()).of(shown);
+        var line = how + new ObjectDescriptions(catalog).of(shown);
         long key = Integer.toUnsignedLong(node.object()) << 16 | node.column();
         owned.merge(key, line, (a, b) -> a.startsWith("owner") ? a : b);
     }
 
-    private String describe(DefaultGrants grants) {
+    private static String describe(CatalogView catalog, DefaultGrants grants) {
         var what =
                 switch (grants.kind()) {
                     case RELATION -> "relations";
@@ -88,8 +126,8 @@ final class OwnershipDdl {
                     case TYPE -> "types";
                     default -> "schemas";
                 };
-        var role = ddl.view().role(grants.role());
-        var schema = ddl.view().namespace(grants.namespace());
+        var role = catalog.role(grants.role());
+        var schema = catalog.namespace(grants.namespace());
         return "default privileges on new %s belonging to role %s%s"
                 .formatted(
                         what,
@@ -111,8 +149,8 @@ final class OwnershipDdl {
             return;
         }
         if (statement.objectType() == ObjectType.DATABASE) {
-            DatabaseDdl.get(names.getFirst());
-            throw SqlException.unsupported("ALTER DATABASE … OWNER TO");
+            new DatabaseDdl(ddl).changeOwner(names.getFirst(), owner);
+            return;
         }
         var written = statement.object().type();
         if (statement.objectType() == ObjectType.FUNCTION
@@ -194,6 +232,9 @@ final class OwnershipDdl {
                 }
                 case Namespace n when n.owner() == from ->
                         ddl.put(new Namespace(n.oid(), n.name(), to));
+                case PgDatabase d when d.owner() == from -> ddl.put(d.with(d.name(), to));
+                case Extension e when e.owner() == from ->
+                        ddl.put(new Extension(e.oid(), e.name(), e.namespace(), to, e.version()));
                 case UserType t when t.owner() == from -> ddl.put(withOwner(t, to));
                 case Routine f when f.owner() == from -> new AlterRoutine(ddl).changeOwner(f, to);
                 default -> {}

@@ -52,7 +52,7 @@ final class RenameDdl {
             case TRIGGER -> trigger(statement);
             case FUNCTION, PROCEDURE, ROUTINE ->
                     new AlterRoutine(ddl).rename(statement.renameType(), object(statement), name);
-            case DATABASE -> DatabaseDdl.refuseRename(ddl, name(statement), name);
+            case DATABASE -> new DatabaseDdl(ddl).rename(name(statement), name);
             case TABLE, VIEW, MATVIEW, SEQUENCE, INDEX, FOREIGN_TABLE -> relation(statement);
             default ->
                     throw SqlException.unsupported(

@@ -218,6 +218,8 @@ final class RoleDdl {
                     "cannot drop role %s because it is required by the database system"
                             .formatted(role.name()));
         }
+        // From here on, no transaction in any database can start to use the role.
+        ddl.locks.lockExclusively(role);
         var owned = new OwnershipDdl(ddl).describeDependents(role.oid());
         if (!owned.isEmpty()) {
             throw new SqlException(
@@ -326,13 +328,17 @@ final class RoleDdl {
         int database = 0;
         var name = statement.database();
         if (name != null) {
-            database = DatabaseDdl.get(name);
+            database = ddl.view().requireDatabase(name).oid();
         }
         int oid = role == null ? 0 : ddl.role(role);
         if (role != null) {
             checkNotReserved(get(oid).name());
         }
-        new RolePermissions(ddl).checkSettings(role == null ? null : get(oid));
+        if (role == null && name != null) {
+            var _ = new DatabaseDdl(ddl).owned(name);
+        } else {
+            new RolePermissions(ddl).checkSettings(role == null ? null : get(oid));
+        }
         set(database, oid, statement.setstmt());
     }
 
@@ -379,7 +385,7 @@ final class RoleDdl {
             case RESET_ALL -> values.keySet().removeIf(this::mayReset);
             case RESET, DEFAULT -> values.remove(key);
             case VALUE -> {
-                var value = DatabaseDdl.value(set);
+                var value = StoredSettings.value(set);
                 SettingRules.check(
                         String.valueOf(name), value, text -> ddl.warn(SqlState.WARNING, text));
                 values.put(key, value);

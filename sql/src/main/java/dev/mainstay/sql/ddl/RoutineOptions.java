@@ -113,7 +113,7 @@ final class RoutineOptions {
             case RESET_ALL -> draft.settings.clear();
             case RESET, DEFAULT -> draft.settings.remove(name);
             case VALUE -> {
-                var value = DatabaseDdl.value(setting);
+                var value = StoredSettings.value(setting);
                 SettingRules.check(name, value, text -> ddl.warn(SqlState.WARNING, text));
                 draft.settings.put(name, value);
             }

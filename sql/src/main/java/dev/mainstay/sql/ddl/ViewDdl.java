@@ -142,7 +142,7 @@ final class ViewDdl {
     /// Returns a result column's collation. A plain table column keeps its own.
     private int collation(Query query, Expr expression, int type) {
         if (expression instanceof Expr.Collate collate) {
-            return Collations.find(List.of(collate.collation()), 0);
+            return Collations.find(List.of(collate.collation()), ddl.view(), 0);
         }
         if (expression instanceof Expr.Var variable
                 && variable.attribute() > 0

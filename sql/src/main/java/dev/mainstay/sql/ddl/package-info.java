@@ -21,7 +21,8 @@
 /// - Routines and triggers: [CreateRoutine], [AlterRoutine], [RoutineNames], [RoutineOptions],
 ///   [RoutineSignatures], [StandardBody], [TriggerDdl], [TransitionTables].
 /// - Other objects: [ViewDdl], [SequenceDdl], [SequenceOptions], [TypeDdl], [DomainDdl],
-///   [SchemaDdl], [ExtensionDdl], [CommentDdl], [DatabaseDdl], [AlterSystem].
+///   [SchemaDdl], [ExtensionDdl], [CommentDdl], [AlterSystem], [StoredSettings].
+/// - Databases: [DatabaseDdl], [DatabaseOptions], [DatabaseCopy].
 /// - Roles and privileges: [RoleDdl], [RolePermissions], [GrantDdl], [GrantList], [OwnerGrants],
 ///   [OwnershipDdl].
 /// - DROP: [DropStatements], [DropOwned], [DropPlan], [ObjectRemoval].

@@ -34,7 +34,10 @@ public final class ObjectDescriptions {
                 var role = catalog.role(oid);
                 yield "role " + (role == null ? oid : role.name());
             }
-            case BuiltInObjects.CLASS_DATABASE -> "database " + BuiltInObjects.DATABASE_NAME;
+            case BuiltInObjects.CLASS_DATABASE -> {
+                var database = catalog.database(oid);
+                yield "database " + (database == null ? oid : database.name());
+            }
             case ObjectDependencies.CLASS_DEFAULT -> columnDefault(oid);
             case ObjectDependencies.CLASS_RULE -> rule(oid);
             case BuiltInObjects.CLASS_PROCEDURE -> procedure(oid);

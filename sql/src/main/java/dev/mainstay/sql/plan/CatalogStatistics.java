@@ -17,8 +17,7 @@ public final class CatalogStatistics implements Statistics {
     /// The size of the cache of decoded statistics, which all sessions share.
     private static final long CACHED_BYTES_MAX = 32 << 20;
 
-    private static final BoundedCache<Integer, Decoded> DECODED =
-            new BoundedCache<>(CACHED_BYTES_MAX);
+    private static final BoundedCache<Long, Decoded> DECODED = new BoundedCache<>(CACHED_BYTES_MAX);
 
     private final CatalogView catalog;
 
@@ -35,13 +34,14 @@ public final class CatalogStatistics implements Statistics {
         if (stored == null || table == null) {
             return null;
         }
-        var known = DECODED.get(relation);
+        long key = (long) catalog.databaseOid() << 32 | Integer.toUnsignedLong(relation);
+        var known = DECODED.get(key);
         if (known == null
                 || known.analyzed() != stored.analyzed()
                 || known.version() != table.version()) {
             known = new Decoded(stored.analyzed(), table.version(), read(stored, table));
 
-            DECODED.put(relation, known);
+            DECODED.put(key, known);
         }
         return known.table();
     }

@@ -45,6 +45,10 @@ public final class LargeValue {
                     .array();
         }
 
+        Reference in(int otherStorage) {
+            return new Reference(otherStorage, id, length, count);
+        }
+
         byte[] encode() {
             var bytes = ByteBuffer.allocate(BYTES);
             return bytes.putInt(storage).putLong(id).putInt(length).putInt(count).array();

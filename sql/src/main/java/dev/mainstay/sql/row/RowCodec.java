@@ -207,6 +207,24 @@ public final class RowCodec implements RowFormat {
     }
 
     @Override
+    public void moveLargeValues(byte[] row, int storage) {
+        if (!hasLargeValues(row, 0)) {
+            return;
+        }
+        int count = count(row, 0);
+        int at = 1 + varintBytes(count) + (count + 7) / 8 + fixed[count];
+        while (at < row.length) {
+            int header = readVarint(row, at);
+            at += varintBytes(header);
+            if ((header & 1) != 0) {
+                var moved = LargeValue.Reference.decode(row, at).in(storage).encode();
+                System.arraycopy(moved, 0, row, at, moved.length);
+            }
+            at += header >> 1;
+        }
+    }
+
+    @Override
     public int columns() {
         return forms.length;
     }

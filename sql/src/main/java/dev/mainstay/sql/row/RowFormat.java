@@ -12,6 +12,9 @@ public interface RowFormat {
         return false;
     }
 
+    /// Makes a row refer to the copies of its large values under another storage number.
+    default void moveLargeValues(byte[] row, int storage) {}
+
     /// @param row indexed by attribute number − 1; it may be longer than the table has columns
     byte[] encode(@Nullable Object[] row, LargeValueSink sink);
 

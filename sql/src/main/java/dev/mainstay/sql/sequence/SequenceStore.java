@@ -7,6 +7,7 @@ import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.Transaction;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -177,6 +178,11 @@ final class SequenceStore {
         var position = new Position(stored.getLong(), stored.get() != 0);
         var known = block.position;
         return known != null && stored.getLong() == block.stamp ? known : position;
+    }
+
+    /// Stores the first position of a sequence that a transaction creates.
+    static void initialize(Transaction transaction, SequenceDefinition target, Position position) {
+        transaction.put(key(target), encode(position, 0));
     }
 
     private static byte[] encode(Position position, long stamp) {

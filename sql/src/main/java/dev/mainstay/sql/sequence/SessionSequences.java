@@ -45,10 +45,10 @@ public final class SessionSequences implements Sequences {
             return seen;
         }
         var transaction = env.session().current().transaction();
-        var key = seen.key().bytes();
-        if (transaction.tables().use(seen.oid(), key, TableLockMode.ROW_EXCLUSIVE)) {
+        if (transaction.tables().use(seen.oid(), TableLockMode.ROW_EXCLUSIVE)) {
             return seen;
         }
+        var key = transaction.descriptorKey(seen.oid());
         var row = transaction.getNewest(key);
         if (row != null
                 && CatalogCodec.decode(key, row.value(), row.offset()) instanceof Relation newest) {
@@ -128,6 +128,15 @@ public final class SessionSequences implements Sequences {
     public State state(int sequence) {
         var now = allocator.state(relation(sequence), env.session().backend().isStandby());
         return new State(now.last(), now.reserved(), now.isCalled());
+    }
+
+    @Override
+    public void copy(Relation from, Relation to) {
+        var state = allocator.state(from, false);
+        SequenceStore.initialize(
+                env.session().current().transaction(),
+                SequenceDefinition.of(to),
+                new SequenceStore.Position(state.last(), state.isCalled()));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.service;
 
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.setting.Setting;
 import java.util.Collection;
 import java.util.List;
@@ -13,6 +14,9 @@ public interface Backend {
     int processId();
 
     String database();
+
+    /// Returns the newest committed catalog of any database.
+    CatalogView catalogOf(int database);
 
     /// Returns `current_query()`: the whole text that the client sent, also inside a function or a
     /// trigger. Null if the session is idle.

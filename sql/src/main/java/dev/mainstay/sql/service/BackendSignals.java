@@ -17,4 +17,11 @@ public interface BackendSignals {
     ///
     /// @param member the member that runs the session; null for this node
     boolean send(Signal signal, @Nullable String member, int processId);
+
+    /// Waits a few seconds for the other sessions of a database to end, on all members that answer.
+    /// Returns how many are left.
+    ///
+    /// @param terminates whether to terminate them first. That fails with 42501, and terminates
+    ///   none, if the user may not signal one of them
+    int awaitUnused(int database, boolean terminates);
 }

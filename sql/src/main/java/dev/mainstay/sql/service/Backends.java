@@ -14,6 +14,7 @@ public interface Backends {
     /// @param waitsFor the `locktype` of the awaited lock, or null
     record Activity(
             int processId,
+            int databaseOid,
             String database,
             String user,
             int role,

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.service;
 
+import dev.mainstay.sql.catalog.Relation;
+
 /// The sequence operations of one session: `nextval`, `currval`, `lastval` and `setval`.
 public interface Sequences {
 
@@ -22,4 +24,7 @@ public interface Sequences {
     record State(long last, int reserved, boolean isCalled) {}
 
     void set(int sequence, long value, boolean isCalled);
+
+    /// Gives a new sequence the state of one in any database, within the session's transaction.
+    void copy(Relation from, Relation to);
 }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.Expression.AConst;
+import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.ObjectStmt.AlterDatabaseSetStmt;
 import dev.mainstay.sql.ast.RoleSpec;
 import dev.mainstay.sql.ast.RoleStmt;
@@ -12,7 +13,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A change of roles, privileges or settings, for the audit log. Never contains a password.
+/// A change of roles, databases, privileges or settings, for the audit log. Never contains a
+/// password.
 ///
 /// @param tag the command tag
 /// @param detail the affected roles or settings
@@ -26,7 +28,11 @@ public record AuditedChange(String tag, String detail) {
                     case RoleStmt role -> of(role);
                     case AlterSystemStmt(var set) -> of(set);
                     case AlterDatabaseSetStmt(var database, var set) -> database + ": " + of(set);
-                    default -> tag.endsWith(" ROLE") ? "" : null;
+                    case ObjectStmt.CreatedbStmt create -> create.dbname();
+                    case ObjectStmt.DropdbStmt drop -> drop.dbname();
+                    case ObjectStmt.AlterDatabaseStmt(var name, var options) ->
+                            name + ": " + names(options);
+                    default -> tag.endsWith(" ROLE") || tag.endsWith(" DATABASE") ? "" : null;
                 };
         return detail == null ? null : new AuditedChange(tag, detail);
     }

@@ -76,7 +76,7 @@ final class CopyCommand {
             checkTarget(table);
             var numbers = columns(statement, table).stream().map(Relation.Column::number).toList();
             AccessControl.checkInsert(context.view(), context.state.currentRole(), table, numbers);
-            if (context.transaction().lockTableForWriting(table.oid(), table.key().bytes())) {
+            if (context.transaction().tables().lockForWriting(table.oid())) {
                 context.renewView();
                 return table;
             }

@@ -4,19 +4,18 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.SessionActivity.Times;
 import java.util.concurrent.atomic.LongAdder;
 
-/// The counters of `pg_stat_database`, for this node's sessions since the node started.
-/// Thread-safe.
+/// The counters of `pg_stat_database`, for this node's sessions of one database since the node
+/// started. Thread-safe.
 final class DatabaseCounters {
 
-    final long startedMicros = SessionClock.micros();
+    final LongAdder tempFiles = new LongAdder();
+    final LongAdder tempBytes = new LongAdder();
     final LongAdder commits = new LongAdder();
     final LongAdder rollbacks = new LongAdder();
     final LongAdder deadlocks = new LongAdder();
     final LongAdder oldSnapshots = new LongAdder();
     final LongAdder sessions = new LongAdder();
     final LongAdder killedSessions = new LongAdder();
-
-    final StatementTimes statements = new StatementTimes();
 
     /// The times of closed sessions. Guarded by itself.
     private final Times past = new Times();

@@ -19,6 +19,7 @@ import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,13 @@ public interface Engine {
             Transaction transaction, SessionCatalog catalog, Env env, SessionSettings settings) {}
 
     /// Creates the services of a new session.
-    EngineServices services(Env env);
+    EngineServices services(Env env, int databaseOid);
+
+    /// Returns this node's counters for the tables of a database.
+    TableActivity activity(int databaseOid);
+
+    /// Frees what the engine keeps for dropped databases.
+    void retain(IntPredicate databaseExists);
 
     /// Parses a text into its statements; an empty text has none.
     List<StatementSource> parse(String text, Consumer<Notice> listener);

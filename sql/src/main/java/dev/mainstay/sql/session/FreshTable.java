@@ -34,11 +34,8 @@ final class FreshTable {
                         && !context.state.hasCursorOn(table.oid())
                         && context.view().referencing(table.oid()).isEmpty()
                         && context.transaction()
-                                .lockTable(
-                                        table.oid(),
-                                        table.key().bytes(),
-                                        TableLockMode.EXCLUSIVE,
-                                        LockWait.NEVER);
+                                .tables()
+                                .lock(table.oid(), TableLockMode.EXCLUSIVE, LockWait.NEVER);
         if (!isFree) {
             return table;
         }

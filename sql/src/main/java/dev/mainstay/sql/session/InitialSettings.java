@@ -1,6 +1,5 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.RoleSettings;
@@ -24,8 +23,7 @@ final class InitialSettings {
                 .filter(RoleSettings.class::isInstance)
                 .map(RoleSettings.class::cast)
                 .filter(found -> found.role() == 0 || found.role() == role.oid())
-                .filter(found ->
-                        found.database() == 0 || found.database() == BuiltInObjects.DATABASE)
+                .filter(found -> found.database() == 0 || found.database() == catalog.databaseOid())
                 .sorted(Comparator.comparingInt(InitialSettings::weight))
                 .forEach(found -> apply(settings, found.values(), client));
     }

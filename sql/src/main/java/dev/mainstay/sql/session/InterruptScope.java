@@ -33,7 +33,11 @@ final class InterruptScope implements HeapUser.Owner {
 
     InterruptScope(SessionContext context) {
         this.context = context;
-        files = new TempFileQuota(() -> context.settings.limits().tempFileKilobytes());
+        files =
+                new TempFileQuota(
+                        () -> context.settings.limits().tempFileKilobytes(),
+                        context.counters.tempFiles,
+                        context.counters.tempBytes);
         this.heap = NodeHeap.OF_PROCESS.register(this);
     }
 

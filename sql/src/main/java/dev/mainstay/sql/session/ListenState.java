@@ -112,11 +112,13 @@ final class ListenState implements NotificationChannels {
         }
         if (soon.size() > channels.size()) {
             hasUncommittedListen = true;
-            context.node.broadcast().listen(context.inbox, soon);
+            context.node.broadcast().listen(context.inbox, context.databaseOid, soon);
         }
         if (!sent.isEmpty()) {
             context.transaction()
-                    .put(CatalogKeys.MESSAGES.toByteArray(), NotificationBroadcast.encode(sent));
+                    .put(
+                            CatalogKeys.messages(context.databaseOid).toByteArray(),
+                            NotificationBroadcast.encode(sent));
         }
     }
 
@@ -127,7 +129,7 @@ final class ListenState implements NotificationChannels {
         if (!changes.isEmpty()) {
             changes.forEach(this::apply);
             changes.clear();
-            context.node.broadcast().listen(context.inbox, channels);
+            context.node.broadcast().listen(context.inbox, context.databaseOid, channels);
         }
         if (!sent.isEmpty()) {
             sent.clear();
@@ -150,7 +152,7 @@ final class ListenState implements NotificationChannels {
     void rollback() {
         if (hasUncommittedListen) {
             hasUncommittedListen = false;
-            context.node.broadcast().listen(context.inbox, channels);
+            context.node.broadcast().listen(context.inbox, context.databaseOid, channels);
         }
         changes.clear();
         sent.clear();
@@ -159,7 +161,7 @@ final class ListenState implements NotificationChannels {
 
     void close() {
         if (!channels.isEmpty()) {
-            context.node.broadcast().listen(context.inbox, Set.of());
+            context.node.broadcast().listen(context.inbox, context.databaseOid, Set.of());
         }
         context.inbox.clear();
     }

@@ -102,7 +102,7 @@ final class LockCommand {
             return;
         }
         var wait = statement.nowait() ? LockWait.NEVER : LockWait.BLOCK;
-        if (!context.transaction().lockTable(relation.oid(), relation.key().bytes(), mode, wait)) {
+        if (!context.transaction().tables().lock(relation.oid(), mode, wait)) {
             throw new SqlException(
                     SqlState.LOCK_NOT_AVAILABLE,
                     "could not obtain lock on relation \"" + relation.name() + "\"");

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.TableLockMode;
@@ -34,12 +33,11 @@ final class LockView {
 
     private final Sessions sessions;
     private final List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-    private final int reader;
+    private final @Nullable SessionContext reader;
 
-    /// @param reader the process id of the querying session, whose lock on `pg_locks` is shown as
-    ///   in PostgreSQL; 0 for a query from another node, which asks each node for its own sessions
-    ///   only
-    LockView(Sessions sessions, int reader) {
+    /// @param reader the querying session, whose lock on `pg_locks` is shown as in PostgreSQL; null
+    ///   for a query from another node, which asks each node for its own sessions only
+    LockView(Sessions sessions, @Nullable SessionContext reader) {
         this.sessions = sessions;
         this.reader = reader;
     }
@@ -47,7 +45,7 @@ final class LockView {
     List<Map<String, @Nullable Object>> rows() {
         var owners = sessions.database().lockOwners();
         var locks = new ArrayList<>(owners.list());
-        if (reader != 0) {
+        if (reader != null) {
             locks.addAll(owners.listRemote(pid -> Sessions.nodeOf(pid) != sessions.node()));
         }
         var active = new TreeSet<Integer>();
@@ -60,20 +58,24 @@ final class LockView {
                     .put("virtualxid", transaction(process));
         }
         locks.forEach(this::add);
-        if (reader != 0) {
-            add("relation", reader, TableLockMode.ACCESS_SHARE, 0).put("relation", VIEW);
+        if (reader != null) {
+            var row = add("relation", reader.processId, TableLockMode.ACCESS_SHARE, 0);
+            row.put("database", Integer.toUnsignedLong(reader.databaseOid));
+            row.put("relation", VIEW);
         }
         return rows;
     }
 
     private void add(LockStatus lock) {
         if (lock.relation() != 0) {
-            add("relation", lock.session(), lock.request().mode(), lock.sinceMillis())
-                    .put("relation", Integer.toUnsignedLong(lock.relation()));
+            var row = add("relation", lock.session(), lock.request().mode(), lock.sinceMillis());
+            row.put("database", Integer.toUnsignedLong(lock.database()));
+            row.put("relation", Integer.toUnsignedLong(lock.relation()));
         } else if (lock.isAdvisory()) {
             int mode = SessionLocks.isShared(lock) ? TableLockMode.SHARE : TableLockMode.EXCLUSIVE;
             var name = SessionLocks.Name.of(lock);
             var row = add("advisory", lock.session(), mode, lock.sinceMillis());
+            row.put("database", Integer.toUnsignedLong(lock.database()));
             row.put("classid", name.number() >>> 32);
             row.put("objid", name.number() & 0xFFFF_FFFFL);
             row.put("objsubid", (short) (name.isPair() ? 2 : 1));
@@ -93,9 +95,6 @@ final class LockView {
             String type, int process, int mode, long sinceMillis) {
         var row = new HashMap<String, @Nullable Object>();
         row.put("locktype", type);
-        row.put(
-                "database",
-                type.equals("virtualxid") ? null : (Object) (long) BuiltInObjects.DATABASE);
         row.put("virtualtransaction", transaction(process));
         row.put("pid", process);
         row.put("mode", MODES[mode]);

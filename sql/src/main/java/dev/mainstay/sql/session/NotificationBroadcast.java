@@ -15,7 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Delivers notifications to the listeners on all nodes, in commit order. A transaction writes its
-/// notifications under [CatalogKeys#MESSAGES], and every node finds them in its feed of committed
+/// notifications under [CatalogKeys#messages], and every node finds them in its feed of committed
 /// changes. Thread-safe.
 final class NotificationBroadcast implements Feed.Listener, AutoCloseable {
 
@@ -37,14 +37,14 @@ final class NotificationBroadcast implements Feed.Listener, AutoCloseable {
     }
 
     /// Sets the channels that a session listens to from now on.
-    void listen(NotificationQueue inbox, Set<String> channels) {
+    void listen(NotificationQueue inbox, int database, Set<String> channels) {
         monitor.lock();
         try {
             if (cursor == null && !channels.isEmpty()) {
                 cursor = feed.open(feed.newest() + 1);
             }
             deliver();
-            hub.listen(inbox, channels);
+            hub.listen(inbox, database, channels);
             if (hub.isEmpty()) {
                 stop();
             }
@@ -94,8 +94,9 @@ final class NotificationBroadcast implements Feed.Listener, AutoCloseable {
     private void deliver(RevisionChanges revised) {
         for (var change : revised.changes()) {
             var now = change.now();
-            if (now != null && change.key().equals(CatalogKeys.MESSAGES)) {
-                hub.publish(now.value());
+            int database = CatalogKeys.databaseOfMessages(change.key());
+            if (now != null && database != 0) {
+                hub.publish(database, now.value());
             }
         }
     }

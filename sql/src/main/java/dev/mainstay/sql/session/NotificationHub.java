@@ -21,15 +21,17 @@ final class NotificationHub {
     private final ReentrantLock monitor = new ReentrantLock();
 
     /// Guarded by `monitor`, so that all listeners get notifications in one order.
-    private final Map<NotificationQueue, Set<String>> listeners = new HashMap<>();
+    private final Map<NotificationQueue, Subscription> listeners = new HashMap<>();
 
-    void listen(NotificationQueue inbox, Set<String> channels) {
+    private record Subscription(int database, Set<String> channels) {}
+
+    void listen(NotificationQueue inbox, int database, Set<String> channels) {
         monitor.lock();
         try {
             if (channels.isEmpty()) {
                 listeners.remove(inbox);
             } else {
-                listeners.put(inbox, Set.copyOf(channels));
+                listeners.put(inbox, new Subscription(database, Set.copyOf(channels)));
             }
         } finally {
             monitor.unlock();
@@ -47,7 +49,7 @@ final class NotificationHub {
 
     /// Queues one transaction's notifications for the sessions that listen to any of their
     /// channels.
-    void publish(byte[] encoded) {
+    void publish(int database, byte[] encoded) {
         var channels = new HashSet<String>();
         for (var unread = ByteBuffer.wrap(encoded); unread.hasRemaining(); ) {
             channels.add(NotificationBroadcast.decode(unread).channel());
@@ -56,8 +58,8 @@ final class NotificationHub {
         monitor.lock();
         try {
             listeners.forEach((inbox, own) -> {
-                if (!Collections.disjoint(own, channels)) {
-                    inbox.put(batch, own);
+                if (own.database == database && !Collections.disjoint(own.channels, channels)) {
+                    inbox.put(batch, own.channels);
                 }
             });
             while (waitingBytes.get() > WAITING_BYTES_MAX && !listeners.isEmpty()) {

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.ast.Statement;
-import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.PgType;
@@ -302,10 +301,15 @@ final class PortalRunner {
 
     /// Adds a finished portal to `pg_stat_statements`.
     private void recordStatistics(Portal portal) {
-        if (context.node.catalog().hasExtension(BuiltInObjects.STATEMENT_STATISTICS)) {
+        if (context.node.catalog().tracksStatements()) {
             var kind = context.engine().fingerprint(portal.compiled.source());
-            var statements = context.node.counters().statements;
-            statements.add(context.state.currentRole(), kind, portal.spentNanos, portal.sentRows);
+            var statements = context.node.statements;
+            statements.add(
+                    context.databaseOid,
+                    context.state.currentRole(),
+                    kind,
+                    portal.spentNanos,
+                    portal.sentRows);
         }
     }
 

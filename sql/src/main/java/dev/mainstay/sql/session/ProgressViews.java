@@ -1,6 +1,5 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.service.Progress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,8 +26,8 @@ final class ProgressViews {
             }
             var row = new HashMap<String, @Nullable Object>();
             row.put("pid", session.processId());
-            row.put("datid", (long) BuiltInObjects.DATABASE);
-            row.put("datname", BuiltInObjects.DATABASE_NAME);
+            row.put("datid", Integer.toUnsignedLong(session.databaseOid()));
+            row.put("datname", session.activity().database());
             if (context.state.isMemberOf(SessionViews.READ_ALL_STATS)
                     || context.state.isMemberOf(session.activity().role())) {
                 row.put("relid", Integer.toUnsignedLong(task.table()));

@@ -42,6 +42,8 @@ final class SearchPath {
     }
 
     private CatalogSnapshot resolve(CatalogSnapshot snapshot) {
+        // Every new state of the catalog passes here, so no statement runs in a dropped database.
+        var _ = snapshot.currentDatabase();
         var names = NameList.parse(context.settings.get("search_path"));
         var path = new ArrayList<Integer>();
         int temporary = context.catalog.temporaryNamespace();

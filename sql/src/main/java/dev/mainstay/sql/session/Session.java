@@ -45,6 +45,10 @@ public final class Session implements AutoCloseable {
         return context.processId;
     }
 
+    int databaseOid() {
+        return context.databaseOid;
+    }
+
     public SessionSettings settings() {
         return context.settings;
     }
@@ -52,7 +56,8 @@ public final class Session implements AutoCloseable {
     /// Checks that the role may connect, and applies the session's initial settings.
     ///
     /// @param startupParameters the parameters of the client's startup message
-    public void begin(CatalogView catalog, Role role, Map<String, String> startupParameters) {
+    public void begin(Role role, Map<String, String> startupParameters) {
+        var catalog = context.node.currentCatalog(context.databaseOid);
         checkAdmitted(catalog, role);
         InitialSettings.apply(context.settings, catalog, role, client);
         try {
@@ -69,8 +74,14 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /// A role's connection limit counts only the sessions of this node.
+    /// The connection limits count only the sessions of this node.
     private void checkAdmitted(CatalogView catalog, Role role) {
+        var database = catalog.currentDatabase();
+        if (!database.allowsConnections() && context.login.address() != null) {
+            throw new SqlException(
+                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "database \"" + database.name() + "\" is not currently accepting connections");
+        }
         if (role.isSuperuser()) {
             return;
         }
@@ -85,11 +96,17 @@ public final class Session implements AutoCloseable {
                     "too many connections for role \"" + role.name() + "\"");
         }
         if (!new RolePrivileges(catalog, role)
-                .has(RolePrivileges.DATABASE, AclPrivilege.CONNECT, false)) {
+                .has(RolePrivileges.database(database), AclPrivilege.CONNECT, false)) {
             throw new SqlException(
                             SqlState.INSUFFICIENT_PRIVILEGE,
                             "permission denied for database \"" + context.login.database() + "\"")
                     .withDetail("User does not have CONNECT privilege.");
+        }
+        int most = database.connectionLimit();
+        if (most >= 0 && context.node.connectedTo(database.oid()).size() > most) {
+            throw new SqlException(
+                    SqlState.TOO_MANY_CONNECTIONS,
+                    "too many connections for database \"" + database.name() + "\"");
         }
     }
 
@@ -228,7 +245,7 @@ public final class Session implements AutoCloseable {
     /// the error to send to the client.
     public SqlException fail(SqlException error) {
         var explained = context.verifyError(context.interrupts.explain(error));
-        context.node.counters().failed(explained);
+        context.counters.failed(explained);
         portals.forgetAttempt();
         try {
             context.fail();
@@ -355,7 +372,7 @@ public final class Session implements AutoCloseable {
     /// Drops the session's temporary objects. If that fails they stay, harmlessly, until they are
     /// dropped later.
     private void dropTemporary() {
-        boolean isFirst = !context.node.isSwept();
+        boolean isFirst = !context.node.swept.contains(context.databaseOid);
         if (context.catalog.temporaryNamespace() == 0 && !isFirst) {
             return;
         }
@@ -366,7 +383,7 @@ public final class Session implements AutoCloseable {
                 TemporarySchema.dropLeftovers(context);
             }
             context.commit();
-            context.node.setSwept();
+            context.node.swept.add(context.databaseOid);
         } catch (SqlException _) {
             context.rollback();
         }
@@ -377,7 +394,7 @@ public final class Session implements AutoCloseable {
         // Every step runs even if an earlier one fails. They run from last to first.
         try (AutoCloseable _ = () -> context.node.forget(context.processId);
                 AutoCloseable _ = context.interrupts::close;
-                AutoCloseable _ = () -> context.node.counters().closed(activity);
+                AutoCloseable _ = () -> context.counters.closed(activity);
                 AutoCloseable _ = context.listening::close;
                 AutoCloseable _ = context.sessionLocks::close;
                 AutoCloseable _ = this::dropTemporary;

@@ -74,6 +74,7 @@ final class SessionActivity {
         var login = context.login;
         return new Activity(
                 context.processId,
+                context.databaseOid,
                 login.database(),
                 login.user(),
                 context.loginRole,

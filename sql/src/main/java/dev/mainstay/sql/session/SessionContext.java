@@ -31,6 +31,8 @@ final class SessionContext {
     final Sessions node;
     final int processId;
     final Login login;
+    final int databaseOid;
+    final DatabaseCounters counters;
 
     /// The oid of the role that logged in, which stays valid if the role is renamed.
     final int loginRole;
@@ -94,7 +96,15 @@ final class SessionContext {
     /// The number of portals created before the current transaction.
     private long portalsBefore;
 
-    SessionContext(Sessions node, int processId, Login login, int loginRole, SessionClient client) {
+    SessionContext(
+            Sessions node,
+            int processId,
+            Login login,
+            int loginRole,
+            int databaseOid,
+            SessionClient client) {
+        this.databaseOid = databaseOid;
+        counters = node.counters(databaseOid);
         this.node = node;
         this.processId = processId;
         this.login = login;
@@ -104,7 +114,7 @@ final class SessionContext {
         this.settings = new SessionSettings(state);
         this.role = new SessionRole(node.database(), settings);
 
-        this.sessionLocks = node.database().newSession(processId);
+        this.sessionLocks = node.database().newSession(processId, databaseOid);
         this.locks = new HeldAdvisoryLocks(this, sessionLocks);
         this.block = new TransactionBlock(node.database(), settings, role, sessionLocks, locks);
         this.cancellation = new Cancellation(this::wake);
@@ -125,7 +135,7 @@ final class SessionContext {
                         new SessionSignals(this),
                         new AlterNode(this),
                         progress);
-        this.engineServices = node.engine().services(env);
+        this.engineServices = node.engine().services(env, databaseOid);
         this.interrupts = new InterruptScope(this);
         this.compiler = new StatementCompiler(this);
         this.dispatcher = new StatementDispatcher(this, compiler);
@@ -361,7 +371,7 @@ final class SessionContext {
             locks.endTransaction();
             portalsBefore = made;
         }
-        node.counters().commits.increment();
+        counters.commits.increment();
         listening.commit();
         if (copies != null) {
             commitWait.await(copies);
@@ -370,7 +380,7 @@ final class SessionContext {
 
     void rollback() {
         if (block.state() != TransactionBlock.State.IDLE) {
-            node.counters().rollbacks.increment();
+            counters.rollbacks.increment();
         }
         try {
             portals.rollback();

@@ -85,7 +85,7 @@ final class SessionEnv implements Env {
         var present = transaction;
         return present != null && present.equals(context.block.begun())
                 ? catalog()
-                : context.node.currentCatalog();
+                : context.node.currentCatalog(context.databaseOid);
     }
 
     @Override

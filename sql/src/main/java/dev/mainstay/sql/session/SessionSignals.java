@@ -3,11 +3,16 @@ package dev.mainstay.sql.session;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.BackendSignals;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Cancels and terminates sessions on any member, under PostgreSQL's permission rules. The caller's
@@ -17,6 +22,14 @@ final class SessionSignals implements BackendSignals {
     /// The role `pg_signal_backend`.
     private static final int SIGNAL_BACKEND = 4200;
 
+    private static final String ACTIVITY = "pg_stat_activity";
+
+    /// PostgreSQL waits as long for the sessions of a database to end.
+    private static final long UNUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final SessionContext context;
 
     SessionSignals(SessionContext context) {
@@ -25,13 +38,60 @@ final class SessionSignals implements BackendSignals {
 
     @Override
     public boolean send(Signal signal, @Nullable String member, int processId) {
-        for (var row : ask(member, "pg_stat_activity")) {
+        for (var row : ask(member, ACTIVITY)) {
             if (row.get("pid") instanceof Integer id && id == processId) {
                 checkAllowed(signal, SessionViews.roleOf(row, context.view()));
                 return !ask(member, signal + " " + processId).isEmpty();
             }
         }
         return false;
+    }
+
+    @Override
+    public int awaitUnused(int database, boolean terminates) {
+        long deadline = System.nanoTime() + UNUSED_NANOS_MAX;
+        for (long pause = FIRST_PAUSE_NANOS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS)) {
+            var others = connectedTo(database);
+            if (others.isEmpty() || System.nanoTime() - deadline > 0) {
+                return others.size();
+            }
+            if (terminates) {
+                others.forEach(other -> checkAllowed(Signal.TERMINATE, other.role));
+                others.forEach(
+                        other -> ask(other.member, Signal.TERMINATE + " " + other.processId));
+            }
+            LockSupport.parkNanos(pause);
+            Interrupts.check();
+        }
+    }
+
+    /// @param member null for this node
+    private record Connected(@Nullable String member, int processId, @Nullable Role role) {}
+
+    /// Returns the sessions of a database, except for this one.
+    private List<Connected> connectedTo(int database) {
+        var found = new HashMap<Integer, Connected>();
+        BiConsumer<@Nullable String, Map<String, @Nullable Object>> add =
+                (member, row) -> {
+                    if (row.get("datid") instanceof Long oid
+                            && oid.intValue() == database
+                            && row.get("pid") instanceof Integer id) {
+                        var role = SessionViews.roleOf(row, context.view());
+                        found.put(id, new Connected(member, id, role));
+                    }
+                };
+        context.env
+                .engine()
+                .cluster()
+                .askSessions(ACTIVITY.getBytes(UTF_8))
+                .forEach((member, told) -> {
+                    if (told.length > 0) {
+                        MemberRows.decode(told).forEach(row -> add.accept(member, row));
+                    }
+                });
+        ask(null, ACTIVITY).forEach(row -> add.accept(null, row));
+        found.remove(context.processId);
+        return List.copyOf(found.values());
     }
 
     private List<Map<String, @Nullable Object>> ask(@Nullable String member, String question) {

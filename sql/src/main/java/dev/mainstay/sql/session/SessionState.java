@@ -69,6 +69,11 @@ final class SessionState implements Backend, SessionSettings.Session {
     }
 
     @Override
+    public CatalogView catalogOf(int database) {
+        return context.node.currentCatalog(database);
+    }
+
+    @Override
     public @Nullable String queryText() {
         return context.queryText;
     }
@@ -395,7 +400,7 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public @Nullable String outcome(String key) {
-        var status = context.node.database().outcome(key);
+        var status = context.node.database().outcome(context.sessionLocks.scoped(key));
         return status == null ? null : status.label();
     }
 

@@ -4,10 +4,10 @@ import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.service.Backends.Activity;
 import dev.mainstay.sql.service.ServerRows;
 import dev.mainstay.sql.service.TableActivity.Kind;
-import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
@@ -50,7 +50,7 @@ final class SessionViews implements ServerRows {
             case "pg_stat_activity" -> completed(activities(context.node));
             case "ha.activity" -> completed(fromAllMembers("pg_stat_activity"));
             case "ha.locks" -> fromAllMembers("pg_locks");
-            case "ha.pg_stat_statements" -> visible(context.node.counters().statements.rows());
+            case "ha.pg_stat_statements" -> visible(context.node.statements.rows());
             case "ha.stat_statements" -> visible(fromAllMembers("pg_stat_statements"));
             case "pg_stat_progress_copy" -> new ProgressViews(context).rows(true);
             case "pg_stat_progress_create_index" -> new ProgressViews(context).rows(false);
@@ -65,15 +65,17 @@ final class SessionViews implements ServerRows {
                                     Numeric.of(context.node.database().store().lsn()),
                                     RESET,
                                     started()));
-            case "pg_stat_database" -> database();
-            case "pg_stat_database_conflicts" -> conflicts();
-            case "pg_locks" -> new LockView(context.node, context.processId).rows();
+            case "pg_stat_database" ->
+                    context.view().databases().stream().map(this::database).toList();
+            case "pg_stat_database_conflicts" ->
+                    context.view().databases().stream().map(this::conflicts).toList();
+            case "pg_locks" -> new LockView(context.node, context).rows();
             default -> List.of();
         };
     }
 
     private long started() {
-        return context.node.counters().startedMicros;
+        return context.node.startMicros();
     }
 
     private List<Map<String, @Nullable Object>> cursors() {
@@ -120,8 +122,8 @@ final class SessionViews implements ServerRows {
     static List<Map<String, @Nullable Object>> rowsFor(Sessions sessions, String question) {
         return switch (question) {
             case "pg_stat_activity" -> activities(sessions);
-            case "pg_locks" -> new LockView(sessions, 0).rows();
-            case "pg_stat_statements" -> sessions.counters().statements.shortRows();
+            case "pg_locks" -> new LockView(sessions, null).rows();
+            case "pg_stat_statements" -> sessions.statements.shortRows();
             default -> SessionSignals.handle(sessions, question);
         };
     }
@@ -156,7 +158,7 @@ final class SessionViews implements ServerRows {
 
     private static Map<String, @Nullable Object> row(Activity session) {
         var row = new HashMap<String, @Nullable Object>();
-        row.put("datid", (long) BuiltInObjects.DATABASE);
+        row.put("datid", Integer.toUnsignedLong(session.databaseOid()));
         row.put("datname", session.database());
         row.put("pid", session.processId());
         row.put("usesysid", Integer.toUnsignedLong(session.role()));
@@ -215,7 +217,8 @@ final class SessionViews implements ServerRows {
             if (!row.containsKey("query")) {
                 continue;
             }
-            row.put("dbid", (long) BuiltInObjects.DATABASE);
+            // Members of older builds have only one database.
+            row.putIfAbsent("dbid", (long) BuiltInObjects.FIRST_DATABASE);
             boolean isOwn =
                     privileges != null
                             && row.get("userid") instanceof Long role
@@ -244,22 +247,22 @@ final class SessionViews implements ServerRows {
         return rows;
     }
 
-    /// Builds `pg_stat_database` from this node's counters.
-    private List<Map<String, @Nullable Object>> database() {
-        var counters = context.node.counters();
-        var times = context.node.times();
+    /// Builds a row of `pg_stat_database` from this node's counters.
+    private Map<String, @Nullable Object> database(PgDatabase database) {
+        var counters = context.node.counters(database.oid());
+        var times = context.node.times(database.oid());
         var row = new HashMap<String, @Nullable Object>();
-        row.put("datid", (long) BuiltInObjects.DATABASE);
-        row.put("datname", BuiltInObjects.DATABASE_NAME);
-        row.put("numbackends", context.node.open().size());
+        row.put("datid", Integer.toUnsignedLong(database.oid()));
+        row.put("datname", database.name());
+        row.put("numbackends", context.node.connectedTo(database.oid()).size());
         row.put("xact_commit", counters.commits.sum());
         row.put("xact_rollback", counters.rollbacks.sum());
-        var tables = context.env.engine().activity();
+        var tables = context.engine().activity(database.oid());
         row.put(RESET, started());
         row.put("tup_returned", tables.total(Kind.READ) + tables.total(Kind.FETCHED));
         row.put("tup_fetched", tables.total(Kind.FETCHED));
-        row.put("temp_files", TempFile.filesCreated());
-        row.put("temp_bytes", TempFile.bytesWritten());
+        row.put("temp_files", counters.tempFiles.sum());
+        row.put("temp_bytes", counters.tempBytes.sum());
         row.put("tup_inserted", tables.total(Kind.INSERTED));
         row.put("tup_updated", tables.total(Kind.UPDATED));
         row.put("tup_deleted", tables.total(Kind.DELETED));
@@ -270,20 +273,19 @@ final class SessionViews implements ServerRows {
         row.put("idle_in_transaction_time", times.idleInTransaction / MILLI);
         row.put("sessions", counters.sessions.sum());
         row.put("sessions_killed", counters.killedSessions.sum());
-        return List.of(row);
+        return row;
     }
 
-    /// Builds `pg_stat_database_conflicts`. Replay never cancels a query, since each query has its
-    /// own snapshot; only expired snapshots count.
-    private List<Map<String, @Nullable Object>> conflicts() {
-        return List.of(
-                Map.of(
-                        "datid", (long) BuiltInObjects.DATABASE,
-                        "datname", BuiltInObjects.DATABASE_NAME,
-                        "confl_tablespace", 0L,
-                        "confl_lock", 0L,
-                        "confl_snapshot", context.node.counters().oldSnapshots.sum(),
-                        "confl_bufferpin", 0L,
-                        "confl_deadlock", 0L));
+    /// Builds a row of `pg_stat_database_conflicts`. Replay never cancels a query, since each query
+    /// has its own snapshot; only expired snapshots count.
+    private Map<String, @Nullable Object> conflicts(PgDatabase database) {
+        return Map.of(
+                "datid", Integer.toUnsignedLong(database.oid()),
+                "datname", database.name(),
+                "confl_tablespace", 0L,
+                "confl_lock", 0L,
+                "confl_snapshot", context.node.counters(database.oid()).oldSnapshots.sum(),
+                "confl_bufferpin", 0L,
+                "confl_deadlock", 0L);
     }
 }

@@ -19,10 +19,13 @@ final class SessionWatchdog {
         this.context = context;
     }
 
-    /// Whether the session must be terminated because its role was dropped.
+    /// Whether the session must be terminated because its database or its role was dropped.
     ///
     /// @param catalog must have been read after the session began
     boolean mustEnd(CatalogView catalog) {
+        if (catalog.database(context.databaseOid) == null) {
+            return true;
+        }
         return context.loginRole != 0
                 && catalog.role(context.loginRole) == null
                 && context.settings.isOn("ha.terminate_dropped_roles");

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.SessionCatalog;
@@ -8,15 +9,18 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Backends;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.Database;
-import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.Recency;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 
 /// The sessions of one node, and the state that they share. Thread-safe.
 public final class Sessions implements Backends, AutoCloseable {
@@ -35,13 +39,14 @@ public final class Sessions implements Backends, AutoCloseable {
     private final AtomicInteger sequence =
             new AtomicInteger(ThreadLocalRandom.current().nextInt(1 << SEQUENCE_BITS));
 
-    /// Whether all temporary schemas of this node belong to sessions that are open.
-    private volatile boolean isSwept;
+    /// The databases in which all temporary schemas of this node belong to sessions that are open.
+    final Set<Integer> swept = ConcurrentHashMap.newKeySet();
 
     private final Map<Integer, Session> open = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor timer;
     private final long startMicros = SessionClock.micros();
-    private final DatabaseCounters counters = new DatabaseCounters();
+    private final Map<Integer, DatabaseCounters> counters = new ConcurrentHashMap<>();
+    final StatementTimes statements = new StatementTimes();
     private final LsnTimeline written = new LsnTimeline();
 
     /// @param node the node's number in the cluster, 0 to 2047
@@ -68,27 +73,34 @@ public final class Sessions implements Backends, AutoCloseable {
         return node;
     }
 
-    /// Opens a session for an authenticated user. Fails with 53300 if there are too many sessions.
+    /// Opens a session for an authenticated user. Fails with 53300 if there are too many sessions,
+    /// and with 3D000 if the database does not exist.
     public Session open(Login login, SessionClient client) {
         if (open.size() >= limit) {
             throw new SqlException(
                     SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already");
         }
-        int role = login.role() != 0 ? login.role() : roleOf(login.user());
+        var now = currentCatalog();
+        int role = login.role() != 0 ? login.role() : roleOf(login.user(), now);
+        int oid = now.requireDatabase(login.database()).oid();
+        if (oid != BuiltInObjects.FIRST_DATABASE && login.address() != null) {
+            database.require(Feature.DATABASES);
+        }
         while (true) {
             int number = sequence.incrementAndGet() & ((1 << SEQUENCE_BITS) - 1);
             int processId = node << SEQUENCE_BITS | number;
             if (number != 0 && !open.containsKey(processId)) {
-                var session = new Session(new SessionContext(this, processId, login, role, client));
+                var session =
+                        new Session(new SessionContext(this, processId, login, role, oid, client));
                 open.put(processId, session);
-                counters.sessions.increment();
+                counters(oid).sessions.increment();
                 return session;
             }
         }
     }
 
-    private int roleOf(String user) {
-        var role = currentCatalog().role(user);
+    private static int roleOf(String user, CatalogSnapshot catalog) {
+        var role = catalog.role(user);
         return role == null ? 0 : role.oid();
     }
 
@@ -100,30 +112,21 @@ public final class Sessions implements Backends, AutoCloseable {
         return open.containsKey(processId);
     }
 
-    boolean isSwept() {
-        return isSwept;
-    }
-
-    void setSwept() {
-        isSwept = true;
-    }
-
     /// Waits briefly before a login for roles and passwords that were just changed on another node.
     /// A node without a leader uses what it has, as a PostgreSQL standby does.
     public void tryCatchUp() {
         database.store().tryCatchUp();
     }
 
-    /// Returns this node's newest catalog, outside of any session. This also refreshes the settings
-    /// of ALTER SYSTEM.
+    /// Returns this node's newest catalog of the first database, which also has the roles and the
+    /// list of databases. This refreshes the settings of ALTER SYSTEM.
     public CatalogSnapshot currentCatalog() {
-        var transaction = database.begin(Isolation.READ_COMMITTED, true, 0);
-        try {
-            transaction.beginStatement(false);
-            return new SessionCatalog(catalog).snapshot(transaction);
-        } finally {
-            database.rollback(transaction);
-        }
+        return currentCatalog(BuiltInObjects.FIRST_DATABASE);
+    }
+
+    /// Returns this node's newest catalog of a database, outside of any session.
+    public CatalogSnapshot currentCatalog(int databaseOid) {
+        return new SessionCatalog(catalog).newest(database, databaseOid, Recency.STRICT);
     }
 
     Database database() {
@@ -138,8 +141,8 @@ public final class Sessions implements Backends, AutoCloseable {
         return catalog;
     }
 
-    DatabaseCounters counters() {
-        return counters;
+    DatabaseCounters counters(int databaseOid) {
+        return counters.computeIfAbsent(databaseOid, _ -> new DatabaseCounters());
     }
 
     NotificationBroadcast broadcast() {
@@ -168,7 +171,19 @@ public final class Sessions implements Backends, AutoCloseable {
             var now = currentCatalog();
             written.add(System.nanoTime(), database.store().lsn());
             present.forEach(session -> session.runWatchdog(now));
+            forgetDroppedDatabases();
         }
+    }
+
+    /// Frees what this node keeps for databases that are gone. A database that is created meanwhile
+    /// loses at most its first counts.
+    private void forgetDroppedDatabases() {
+        var now = currentCatalog();
+        IntPredicate exists = oid -> now.database(oid) != null;
+        counters.keySet().removeIf(oid -> !exists.test(oid));
+        swept.removeIf(oid -> !exists.test(oid));
+        catalog.retain(exists);
+        engine.retain(exists);
     }
 
     /// Only for the thread of [#runWatchdog].
@@ -208,10 +223,14 @@ public final class Sessions implements Backends, AutoCloseable {
         return open.values();
     }
 
-    /// Returns the total times of all sessions, open and closed.
-    SessionActivity.Times times() {
-        var times = counters.pastTimes();
-        open.values().forEach(session -> session.addTo(times));
+    List<Session> connectedTo(int databaseOid) {
+        return open.values().stream().filter(one -> one.databaseOid() == databaseOid).toList();
+    }
+
+    /// Returns the total times of a database's sessions, open and closed.
+    SessionActivity.Times times(int databaseOid) {
+        var times = counters(databaseOid).pastTimes();
+        connectedTo(databaseOid).forEach(session -> session.addTo(times));
         return times;
     }
 
@@ -243,7 +262,7 @@ public final class Sessions implements Backends, AutoCloseable {
     public boolean terminate(int processId) {
         var session = open.get(processId);
         if (session != null) {
-            counters.killedSessions.increment();
+            counters(session.databaseOid()).killedSessions.increment();
             session.terminate();
         }
         return session != null;
@@ -251,7 +270,7 @@ public final class Sessions implements Backends, AutoCloseable {
 
     @Override
     public void resetStatementStatistics() {
-        counters.statements.clear();
+        statements.clear();
     }
 
     /// Terminates all sessions, because the node stops.

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The data of `pg_stat_statements` on this node, by user and query id. Thread-safe: everything is
-/// guarded by `this`.
+/// The data of `pg_stat_statements` on this node, by database, user and query id. Thread-safe:
+/// everything is guarded by `this`.
 final class StatementTimes {
 
     private static final int KINDS_MAX = 5_000;
@@ -17,7 +17,7 @@ final class StatementTimes {
     private static final int TOLD_CHARACTERS_MAX = 500;
     private static final double MILLI = 1e6;
 
-    private record UserQuery(int role, long id) {}
+    private record UserQuery(int database, int role, long id) {}
 
     private final Map<UserQuery, Sums> all = new HashMap<>();
     private long characters;
@@ -50,8 +50,8 @@ final class StatementTimes {
         }
     }
 
-    synchronized void add(int role, Engine.Fingerprint kind, long nanos, long rows) {
-        var whose = new UserQuery(role, kind.id());
+    synchronized void add(int database, int role, Engine.Fingerprint kind, long nanos, long rows) {
+        var whose = new UserQuery(database, role, kind.id());
         var sums = all.get(whose);
         if (sums == null) {
             var text = kind.text();
@@ -100,6 +100,7 @@ final class StatementTimes {
         all.forEach((whose, sums) -> {
             var row = new HashMap<String, @Nullable Object>();
             row.put("userid", Integer.toUnsignedLong(whose.role));
+            row.put("dbid", Integer.toUnsignedLong(whose.database));
             row.put("toplevel", true);
             row.put("queryid", whose.id);
             row.put("query", sums.text);

@@ -407,14 +407,15 @@ final class TransactionBlock {
     /// Sets the transaction's idempotency key, and returns whether that key was committed before.
     /// Outside a block the key is ignored, since it would cover only the SET.
     boolean setIdempotencyKey(String key) {
-        attempt = key.isEmpty() || !isOpen() ? null : database.attempt(key);
+        attempt = key.isEmpty() || !isOpen() ? null : database.attempt(session.scoped(key));
         return attempt != null && attempt.isCommitted();
     }
 
     /// Returns the attempt, or null if there is no key or ROLLBACK TO has undone its SET.
     private @Nullable IdempotentAttempt attempt() {
         var current = attempt;
-        return current != null && current.key().equals(settings.get("ha.idempotency_key"))
+        return current != null
+                        && current.key().equals(session.scoped(settings.get("ha.idempotency_key")))
                 ? current
                 : null;
     }

@@ -31,7 +31,6 @@ public final class TempFile implements AutoCloseable {
 
     private static final AtomicLong UNSYNCED = new AtomicLong();
     private static final LongAdder FILES = new LongAdder();
-    private static final LongAdder BYTES = new LongAdder();
     private static final AtomicLong UNMEASURED = new AtomicLong();
 
     /// Volatile, like the next: written by the thread that starts the node.
@@ -83,13 +82,9 @@ public final class TempFile implements AutoCloseable {
                 : Path.of(System.getProperty("java.io.tmpdir"));
     }
 
-    /// Returns how many files this process has created, for `pg_stat_database`.
+    /// Returns how many files this process has created.
     public static long filesCreated() {
         return FILES.sum();
-    }
-
-    public static long bytesWritten() {
-        return BYTES.sum();
     }
 
     public synchronized long size() {
@@ -115,7 +110,6 @@ public final class TempFile implements AutoCloseable {
         }
         size += length;
         pointer = size;
-        BYTES.add(length);
     }
 
     private void syncIfDue(RandomAccessFile open, int appended) throws IOException {

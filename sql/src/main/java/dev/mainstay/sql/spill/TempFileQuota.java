@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlState;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +16,16 @@ public final class TempFileQuota {
     private static final ThreadLocal<@Nullable TempFileQuota> CURRENT = new ThreadLocal<>();
 
     private final LongSupplier limitKilobytes;
+    private final LongAdder files;
+    private final LongAdder written;
     private final AtomicLong used = new AtomicLong();
     private final Set<TempFile> open = ConcurrentHashMap.newKeySet();
 
     /// @param limitKilobytes supplies a negative number for no limit
-    public TempFileQuota(LongSupplier limitKilobytes) {
+    /// @param files counts the files that are created, and `bytes` what is written to them
+    public TempFileQuota(LongSupplier limitKilobytes, LongAdder files, LongAdder bytes) {
+        this.files = files;
+        written = bytes;
         this.limitKilobytes = limitKilobytes;
     }
 
@@ -44,6 +50,7 @@ public final class TempFileQuota {
 
     void opened(TempFile file) {
         open.add(file);
+        files.increment();
     }
 
     void closed(TempFile file) {
@@ -58,6 +65,7 @@ public final class TempFileQuota {
                     "temporary file size exceeds temp_file_limit (%dkB)".formatted(limit));
         }
         used.addAndGet(bytes);
+        written.add(bytes);
     }
 
     void refund(long bytes) {

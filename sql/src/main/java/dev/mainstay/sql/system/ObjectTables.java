@@ -9,7 +9,7 @@ import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
 
-/// The relations about schemas, roles, the database, comments and role settings.
+/// The relations about schemas, roles, databases, comments and role settings.
 final class ObjectTables {
 
     private static final int UTF8 = 6;
@@ -67,24 +67,26 @@ final class ObjectTables {
 
     static void databases(SystemScan request) {
         var catalog = request.catalog();
-        var grants = catalog.grants(BuiltInObjects.CLASS_DATABASE, BuiltInObjects.DATABASE, 0);
-        request.add(
-                new SystemRowBuilder(16)
-                        .oid(BuiltInObjects.DATABASE)
-                        .text(BuiltInObjects.DATABASE_NAME)
-                        .oid(BuiltInObjects.SUPERUSER)
-                        .int4(UTF8)
-                        .letter('c')
-                        .flag(false)
-                        .flag(true)
-                        .int4(-1)
-                        .oid(3)
-                        .oid(1)
-                        .oid(1663)
-                        .text("C.UTF-8")
-                        .text("C.UTF-8")
-                        .nulls(2)
-                        .value(AclItems.array(Privileges.texts(grants, catalog))));
+        for (var database : catalog.databases()) {
+            var grants = catalog.grants(BuiltInObjects.CLASS_DATABASE, database.oid(), 0);
+            request.add(
+                    new SystemRowBuilder(16)
+                            .oid(database.oid())
+                            .text(database.name())
+                            .oid(database.owner())
+                            .int4(UTF8)
+                            .letter('c')
+                            .flag(database.isTemplate())
+                            .flag(database.allowsConnections())
+                            .int4(database.connectionLimit())
+                            .oid(3)
+                            .oid(1)
+                            .oid(1663)
+                            .text(database.collate())
+                            .text(database.ctype())
+                            .nulls(2)
+                            .value(AclItems.array(Privileges.texts(grants, catalog))));
+        }
     }
 
     static void tablespaces(SystemScan request) {

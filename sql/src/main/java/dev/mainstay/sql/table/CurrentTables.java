@@ -1,7 +1,6 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.CatalogCodec;
-import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.error.SqlException;
@@ -95,7 +94,7 @@ final class CurrentTables {
         if (known != null && known.command == command && known.stored.revision() != 0) {
             return known;
         }
-        var key = CatalogKeys.relation(oid).bytes();
+        var key = execution.transaction().descriptorKey(oid);
         var stored = execution.transaction().getNewest(key);
         if (stored == null) {
             return null;
@@ -128,7 +127,7 @@ final class CurrentTables {
     void checkWritable(Relation table) {
         // A function within the statement may have written the table first, with a newer
         // descriptor.
-        var key = table.key().bytes();
+        var key = execution.transaction().descriptorKey(table.oid());
         var newest = execution.transaction().getNewest(key);
         if (newest == null
                 || (newest.revision() != 0 && !newest.isSame(execution.transaction().get(key)))) {

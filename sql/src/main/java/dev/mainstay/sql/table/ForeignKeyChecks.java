@@ -1,6 +1,5 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
@@ -90,7 +89,7 @@ final class ForeignKeyChecks {
 
     private void beginWriting(Object writer, Relation table) {
         var transaction = execution.transaction();
-        if (!transaction.lockTableForWriting(table.oid(), table.key().bytes())) {
+        if (!transaction.tables().lockForWriting(table.oid())) {
             throw CurrentTables.changed(table);
         }
         transaction.tables().beginWriting(writer, table.oid());
@@ -114,12 +113,11 @@ final class ForeignKeyChecks {
 
     /// Takes the table's ROW SHARE lock. Returns false if concurrent DDL has changed the table.
     static boolean lockForLookup(Transaction transaction, int table) {
-        var key = CatalogKeys.relation(table).bytes();
+        var key = transaction.descriptorKey(table);
         var tables = transaction.tables();
-        return tables.use(table, key, TableLockMode.ROW_SHARE)
+        return tables.use(table, TableLockMode.ROW_SHARE)
                 || tables.accept(
                         table,
-                        key,
                         TableLockMode.ROW_SHARE,
                         (seen, newest) -> NewestCatalog.isSearchable(key, seen, newest));
     }

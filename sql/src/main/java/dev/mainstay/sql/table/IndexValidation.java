@@ -77,6 +77,7 @@ public final class IndexValidation implements AutoCloseable {
         var env = context.env();
         var memory = StatementMemory.of(String.valueOf(env.setting("work_mem")));
         var tables = new StoredTables(database);
+        var descriptor = context.transaction().descriptorKey(table.oid());
         try (var execution =
                 new Execution(
                         env, context.transaction(), tables, new @Nullable Object[0], memory)) {
@@ -86,7 +87,7 @@ public final class IndexValidation implements AutoCloseable {
             var entries = new InvalidIndex(layout, builder, execution);
             var progress = env.session().progress();
             if (scans == null) {
-                scans = new Scans(table, index);
+                scans = new Scans(table, index, descriptor);
                 progress.add(Progress.Counter.TUPLES_TOTAL, env.engine().sizes().liveRows(table));
             }
             while (batch.size() < BATCH
@@ -94,7 +95,7 @@ public final class IndexValidation implements AutoCloseable {
                     && scans.step(entries, progress)) {
                 execution.checkCancelled();
             }
-            context.transaction().readSet().expectCurrent(table.key().bytes());
+            context.transaction().readSet().expectCurrent(descriptor);
             repaired = 0;
             int count = Math.min(batch.size(), limit);
             limit = Math.ceilDiv(limit, 2);
@@ -165,12 +166,12 @@ public final class IndexValidation implements AutoCloseable {
         private boolean hasNew;
         private boolean hasEntries = true;
 
-        Scans(Relation table, Relation.Index index) {
+        Scans(Relation table, Relation.Index index, byte[] descriptor) {
             storage = table.storage();
             oldRows = scan(built, storage);
             newRows = scan(now, storage);
             stored = scan(now, index.storage());
-            commitRevision = revision(Objects.requireNonNull(now.record(table.key().bytes())));
+            commitRevision = revision(Objects.requireNonNull(now.record(descriptor)));
             hasOld = oldRows.next();
             hasNew = newRows.next();
         }

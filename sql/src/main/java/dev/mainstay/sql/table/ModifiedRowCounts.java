@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.CatalogCodec;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.txn.ReplicatedStore;
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.ChangeRows;
 import dev.mainstay.statemachine.mvcc.History;
@@ -84,7 +85,7 @@ final class ModifiedRowCounts {
             // An ANALYZE has seen the rows of its own transaction.
             count.rows += revision > count.analyzedRevision ? 1 : 0;
         } else if (key[0] == Keyspace.CATALOG
-                && key[1] == CatalogPrefix.STATISTICS
+                && DatabaseKeys.kind(key) == CatalogPrefix.STATISTICS
                 && change.isPut()) {
             var stored = history.written(change.key(), revision);
             if (stored != null

@@ -5,6 +5,8 @@ import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /// Allocates ascending, unique numbers that serve as keys in tables without a primary key. Also
@@ -17,14 +19,16 @@ public final class RowNumbers {
     private static final long BLOCK_MAX = 1 << 20;
 
     private final Database database;
-    private final TableCounts counts = new TableCounts();
+
+    /// By the oid of the database.
+    final Map<Integer, TableCounts> counts = new ConcurrentHashMap<>();
 
     public RowNumbers(Database database) {
         this.database = database;
     }
 
-    TableCounts counts() {
-        return counts;
+    TableCounts counts(int databaseOid) {
+        return counts.computeIfAbsent(databaseOid, _ -> new TableCounts());
     }
 
     /// Returns the numbers for the rows that one statement inserts. A statement that has inserted
@@ -54,8 +58,10 @@ public final class RowNumbers {
     }
 
     private long allocate(int storage, long count) {
-        var counter =
-                new KeyBuilder().int1(Keyspace.CATALOG).int1(ROWS).int4(storage).toByteArray();
-        return database.allocate(counter, count);
+        return database.allocate(counter(storage), count);
+    }
+
+    static byte[] counter(int storage) {
+        return new KeyBuilder().int1(Keyspace.CATALOG).int1(ROWS).int4(storage).toByteArray();
     }
 }

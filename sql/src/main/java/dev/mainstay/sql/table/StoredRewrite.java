@@ -71,6 +71,11 @@ public final class StoredRewrite implements TableRewrite {
         }
     }
 
+    @Override
+    public void copy(Context source, Relation from, Transaction target, Relation to) {
+        new StorageCopy(source, target).run(from, to);
+    }
+
     private static boolean hasLargeValues(Context context, int storage) {
         var from = LargeValue.prefix(storage);
         try (var chunks = context.transaction().scanNewest(from, IndexKeys.endOfPrefix(from))) {

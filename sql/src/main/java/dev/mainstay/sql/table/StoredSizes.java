@@ -102,8 +102,8 @@ public final class StoredSizes implements TableSizes {
     public long modifiedRows(Relation table) {
         if (!database.store().allows(Feature.AUTO_ANALYZE)) {
             return Stream.of(Kind.INSERTED, Kind.UPDATED, Kind.DELETED)
-                    .mapToLong(
-                            kind -> tables.activity().countSince(table.oid(), kind, Event.ANALYZE))
+                    .mapToLong(kind ->
+                            env.engine().activity().countSince(table.oid(), kind, Event.ANALYZE))
                     .sum();
         }
         var _ = tables.modified.catchUp();

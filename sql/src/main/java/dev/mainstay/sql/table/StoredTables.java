@@ -17,6 +17,7 @@ import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Transaction;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ public final class StoredTables implements TableAccess {
     @Override
     public Rows scan(Plan.SeqScan plan, Execution execution) {
         beginScan(plan.table(), execution);
-        var counts = numbers.counts().of(plan.table().oid());
+        var counts = numbers.counts(execution.transaction().databaseOid()).of(plan.table().oid());
         counts.add(Kind.SCANS);
         return new TableScan(plan, layout(plan.table(), execution), execution, counts);
     }
@@ -47,7 +48,7 @@ public final class StoredTables implements TableAccess {
         if (TidLookup.is(plan)) {
             return new TidScan(plan, layout(plan.table(), execution), execution);
         }
-        var counts = numbers.counts().of(plan.index().oid());
+        var counts = numbers.counts(execution.transaction().databaseOid()).of(plan.index().oid());
         counts.add(Kind.SCANS);
         var bitmap = plan.entries().bitmap();
         return new IndexScan(
@@ -59,8 +60,13 @@ public final class StoredTables implements TableAccess {
     }
 
     /// Returns the counters behind `pg_stat_user_tables` and `pg_stat_user_indexes`.
-    public TableActivity activity() {
-        return numbers.counts();
+    public TableActivity activity(int database) {
+        return numbers.counts(database);
+    }
+
+    /// Frees the counters of dropped databases.
+    public void retain(IntPredicate exists) {
+        numbers.counts.keySet().removeIf(database -> !exists.test(database));
     }
 
     /// Counts all changes that this node has applied, for [StoredSizes#modifiedRows].
@@ -85,7 +91,7 @@ public final class StoredTables implements TableAccess {
 
     private static void beginScan(Relation table, Execution execution) {
         if (table.session() == 0) {
-            execution.transaction().tables().beginScan(table.oid(), table.key().bytes());
+            execution.transaction().tables().beginScan(table.oid());
         }
         if (!table.isPopulated()) {
             throw new SqlException(
@@ -106,7 +112,7 @@ public final class StoredTables implements TableAccess {
     public static boolean lockTables(
             Plan.Modify step, Transaction transaction, CatalogView catalog) {
         var table = step.table();
-        if (!transaction.lockTableForWriting(table.oid(), table.key().bytes())) {
+        if (!transaction.tables().lockForWriting(table.oid())) {
             return false;
         }
         if (step.command() == Query.Command.INSERT) {

@@ -59,4 +59,8 @@ public interface TableRewrite {
 
     /// Deletes all rows of a table or entries of an index as one key range.
     void discard(Context context, int storage);
+
+    /// Copies the rows and index entries of a table in another database to the new storage numbers
+    /// of `to`.
+    void copy(Context source, Relation from, Transaction target, Relation to);
 }

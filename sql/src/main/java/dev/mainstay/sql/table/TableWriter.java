@@ -64,7 +64,8 @@ final class TableWriter {
             ForeignKeyChecks foreignKeys) {
         this.layout = layout;
         rowNumbers = numbers.forStatement(layout.table());
-        this.counts = numbers.counts().of(layout.table().oid());
+        this.counts =
+                numbers.counts(execution.transaction().databaseOid()).of(layout.table().oid());
         this.foreignKeys = foreignKeys;
         transaction = execution.transaction();
         inserted = transaction.tables().insertedRows(layout.table().storage());

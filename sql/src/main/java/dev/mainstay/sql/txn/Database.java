@@ -2,6 +2,7 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -62,11 +63,12 @@ public final class Database {
         return store;
     }
 
-    /// Begins an internal transaction, which belongs to no session.
+    /// Begins an internal transaction, which belongs to no session. It sees the catalog of the
+    /// first database.
     ///
     /// @param lockTimeoutMillis 0 for no limit
     public Transaction begin(Isolation isolation, boolean isReadOnly, long lockTimeoutMillis) {
-        return begin(isolation, isReadOnly, lockTimeoutMillis, newSession(0));
+        return begin(isolation, isReadOnly, lockTimeoutMillis, newSession(0, DatabaseKeys.FIRST));
     }
 
     public Transaction begin(
@@ -78,8 +80,8 @@ public final class Database {
     }
 
     /// Creates the lock state of a new session, which must close it when it ends.
-    public SessionLocks newSession(int processId) {
-        return new SessionLocks(owners, processId);
+    public SessionLocks newSession(int processId, int databaseOid) {
+        return new SessionLocks(owners, processId, databaseOid);
     }
 
     /// Returns the locks that this node grants while it leads.

@@ -33,6 +33,9 @@ public enum Feature {
 
     /// A value that is stored as chunks outside its row.
     LARGE_VALUES(3, "a value of this size"),
+
+    /// Stored descriptors of databases, and the keys and locks of any database but the first.
+    DATABASES(3, "more than one database"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockTable;
@@ -14,13 +15,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A session's process id and advisory locks. Every commit of the session depends on these locks as
-/// well as on its own. Used by the session's thread, unless a method says otherwise.
+/// A session's process id, database and advisory locks. Every commit of the session depends on
+/// these locks as well as on its own. Used by the session's thread, unless a method says otherwise.
 public final class SessionLocks {
     /// How long an unlock waits for a commit of the session that the log has not decided yet.
     private static final long PATIENCE_SECONDS = 2;
 
     private final int processId;
+    final int database;
 
     /// The locks in the leader's lock table. `onNode` has those in this node's table
     /// (`ha.advisory_lock_scope = node`).
@@ -43,9 +45,10 @@ public final class SessionLocks {
 
     /// The name of an advisory lock: one 64-bit number, or a pair of 32-bit numbers.
     public record Name(long number, boolean isPair) {
-        private Key key() {
-            var key = ByteBuffer.allocate(10).put(LockRequest.ADVISORY);
-            return Key.wrap(key.put((byte) (isPair ? 2 : 1)).putLong(number).array());
+        private Key key(int database) {
+            var key = ByteBuffer.allocate(LockRequest.ADVISORY_BYTES).put(LockRequest.ADVISORY);
+            return DatabaseKeys.suffixed(
+                    database, key.put((byte) (isPair ? 2 : 1)).putLong(number).array());
         }
 
         public static Name of(LockStatus advisory) {
@@ -61,7 +64,8 @@ public final class SessionLocks {
         }
     }
 
-    SessionLocks(LocalLockOwners owners, int processId) {
+    SessionLocks(LocalLockOwners owners, int processId, int database) {
+        this.database = database;
         this.processId = processId;
         inCluster = new OwnedLocks(owners, processId, false);
         onNode = new OwnedLocks(owners, processId, true);
@@ -71,6 +75,11 @@ public final class SessionLocks {
     /// Releases the locks of [TablesInUse#lockForSession].
     public void releaseTables() {
         tables.release();
+    }
+
+    /// Returns an idempotency key as the log knows it, so that databases do not share keys.
+    public String scoped(String key) {
+        return database == DatabaseKeys.FIRST ? key : key + '\0' + database;
     }
 
     int processId() {
@@ -99,7 +108,7 @@ public final class SessionLocks {
             LockWait wait,
             long millis,
             Runnable check) {
-        var request = new LockRequest(name.key(), mode(isShared));
+        var request = new LockRequest(name.key(database), mode(isShared));
         use.lock();
         try {
             boolean isHere = onNode.modes(request.key()) != 0;
@@ -142,7 +151,7 @@ public final class SessionLocks {
         boolean isDecided = awaitCommits();
         use.lock();
         try {
-            locks.forEach((name, kept) -> unlocking.put(name.key(), kept.modes()));
+            locks.forEach((name, kept) -> unlocking.put(name.key(database), kept.modes()));
         } finally {
             use.unlock();
         }

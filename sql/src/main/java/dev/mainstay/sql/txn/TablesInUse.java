@@ -46,8 +46,15 @@ public final class TablesInUse {
         this.readSet = readSet;
     }
 
-    boolean lock(int relation, byte[] descriptor, int mode, LockWait wait) {
-        var request = LockRequest.ofTable(relation, mode);
+    /// Takes ROW EXCLUSIVE on a table. Returns false if DDL has changed the table since the
+    /// snapshot.
+    public boolean lockForWriting(int relation) {
+        return use(relation, TableLockMode.ROW_EXCLUSIVE);
+    }
+
+    /// Locks a table in a mode of [TableLockMode]. Returns false only with [LockWait#NEVER].
+    public boolean lock(int relation, int mode, LockWait wait) {
+        var request = request(relation, mode);
         if (locks.holds(request)) {
             return true;
         }
@@ -57,9 +64,20 @@ public final class TablesInUse {
         }
         isLockNewer = true;
         if (mode >= TableLockMode.SHARE && !store.allows(Feature.FENCED_LOCKS)) {
-            renew(descriptor);
+            renew(transaction.descriptorKey(relation));
         }
         return true;
+    }
+
+    private LockRequest request(int relation, int mode) {
+        return LockRequest.ofTable(transaction.databaseOid(), relation, mode);
+    }
+
+    /// Locks a table of another database, for DROP DATABASE.
+    public void lockExclusivelyIn(int database, int relation) {
+        transaction.checkCancelled();
+        var request = LockRequest.ofTable(database, relation, TableLockMode.ACCESS_EXCLUSIVE);
+        locks.take(request, LockWait.BLOCK);
     }
 
     /// Locks a table beyond the end of this transaction, until [SessionLocks#releaseTables].
@@ -73,7 +91,7 @@ public final class TablesInUse {
         held.setTimeout(LockTable.nanos(timeoutMillis));
         held.beginStatement();
         transaction.checkCancelled();
-        held.take(LockRequest.ofTable(relation, mode), LockWait.BLOCK);
+        held.take(request(relation, mode), LockWait.BLOCK);
     }
 
     public void releaseSessionLocks() {
@@ -84,7 +102,7 @@ public final class TablesInUse {
     ///
     /// @param mode [TableLockMode#AWAIT_WRITERS] or [TableLockMode#AWAIT_ALL]
     public void awaitHolders(int relation, int mode) {
-        var request = LockRequest.ofTable(relation, mode);
+        var request = request(relation, mode);
         transaction.checkCancelled();
         locks.passThrough(request.key(), () -> locks.take(request, LockWait.BLOCK));
     }
@@ -105,35 +123,35 @@ public final class TablesInUse {
 
     /// Takes ACCESS SHARE on a table that a statement will read. Returns false if DDL has changed
     /// the table since a fixed snapshot, which still shows the old table.
-    public boolean lockForReading(int relation, byte[] descriptor) {
-        if (!locksReads || locks.holds(LockRequest.ofTable(relation, TableLockMode.ACCESS_SHARE))) {
+    public boolean lockForReading(int relation) {
+        if (!locksReads || locks.holds(request(relation, TableLockMode.ACCESS_SHARE))) {
             return true;
         }
-        var _ = lock(relation, descriptor, TableLockMode.ACCESS_SHARE, LockWait.BLOCK);
+        var _ = lock(relation, TableLockMode.ACCESS_SHARE, LockWait.BLOCK);
         // With READ COMMITTED the caller renews its snapshot anyway.
-        return transaction.isolation() == Isolation.READ_COMMITTED || isCurrent(descriptor);
+        return transaction.isolation() == Isolation.READ_COMMITTED || isCurrent(relation);
     }
 
     /// Prepares the scan of a table. Under SERIALIZABLE the table's descriptor joins the read set,
     /// since DDL may move the rows to keys outside the ranges that were read.
-    public void beginScan(int relation, byte[] descriptor) {
-        if (locks.modes(LockRequest.ofTable(relation, 0).key()) == 0) {
-            var _ = lockForReading(relation, descriptor);
+    public void beginScan(int relation) {
+        if (locks.modes(request(relation, 0).key()) == 0) {
+            var _ = lockForReading(relation);
         }
         if (transaction.isolation() == Isolation.SERIALIZABLE) {
             // Reading the key adds it to the read set.
-            var _ = transaction.get(descriptor);
+            var _ = transaction.get(transaction.descriptorKey(relation));
         }
     }
 
     /// Locks a table whose newest rows a statement will lock or write. Returns false if DDL has
     /// changed the table since the snapshot.
-    public boolean use(int relation, byte[] descriptor, int mode) {
+    public boolean use(int relation, int mode) {
         if ((checked.getOrDefault(relation, 0) & 1 << mode) != 0) {
             return true;
         }
-        var _ = lock(relation, descriptor, mode, LockWait.BLOCK);
-        if (!isCurrent(descriptor)) {
+        var _ = lock(relation, mode, LockWait.BLOCK);
+        if (!isCurrent(relation)) {
 
             return false;
         }
@@ -145,11 +163,8 @@ public final class TablesInUse {
     /// caller must plan with the newest descriptor.
     ///
     /// @param isHarmless compares the snapshot's version with the newest one
-    public boolean accept(
-            int relation,
-            byte[] descriptor,
-            int mode,
-            BiPredicate<StoredRow, StoredRow> isHarmless) {
+    public boolean accept(int relation, int mode, BiPredicate<StoredRow, StoredRow> isHarmless) {
+        var descriptor = transaction.descriptorKey(relation);
         var seen = transaction.getCommitted(descriptor);
         var newest = StoredRow.of(store.record(descriptor));
         boolean isAccepted = seen != null && newest != null && isHarmless.test(seen, newest);
@@ -159,7 +174,8 @@ public final class TablesInUse {
         return isAccepted;
     }
 
-    private boolean isCurrent(byte[] descriptor) {
+    private boolean isCurrent(int relation) {
+        var descriptor = transaction.descriptorKey(relation);
         if (!isBehind() || transaction.hasWritten(descriptor)) {
             return true;
         }

@@ -2,10 +2,10 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockTable;
-import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -95,6 +95,16 @@ public final class Transaction {
     /// Returns the heap bytes at which something that a statement collects for each row spills.
     public long collectionLimit() {
         return heapLimit / 4;
+    }
+
+    /// Returns the oid of the database whose tables the transaction reads and locks.
+    public int databaseOid() {
+        return session.database;
+    }
+
+    /// Returns the key of a relation's descriptor.
+    public byte[] descriptorKey(int relation) {
+        return DatabaseKeys.descriptor(session.database, relation);
     }
 
     public Isolation isolation() {
@@ -371,17 +381,6 @@ public final class Transaction {
     /// Returns the lock that the transaction waits for, or null. Any thread.
     public @Nullable LockStatus awaitedLock() {
         return locks.awaited();
-    }
-
-    /// Locks a table in a mode of [TableLockMode]. Returns false only with [LockWait#NEVER].
-    public boolean lockTable(int relation, byte[] descriptor, int mode, LockWait wait) {
-        return tables.lock(relation, descriptor, mode, wait);
-    }
-
-    /// Takes ROW EXCLUSIVE on a table. Returns false if DDL has changed the table since the
-    /// snapshot.
-    public boolean lockTableForWriting(int relation, byte[] descriptor) {
-        return tables.use(relation, descriptor, TableLockMode.ROW_EXCLUSIVE);
     }
 
     /// Whether the transaction has written or deleted a key.

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.SqlEngine;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.service.SessionServices;
@@ -14,7 +15,7 @@ public interface SessionlessEnv extends Env {
 
     @Override
     default EngineServices engine() {
-        return ENGINE.services(this);
+        return ENGINE.services(this, BuiltInObjects.FIRST_DATABASE);
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.TableLockMode;
@@ -47,7 +48,7 @@ class LeaderLocksTest {
     /// One that has written a row, as the engine does it.
     private static Transaction writer(Database database) {
         var transaction = begin(database);
-        assertThat(transaction.lockTableForWriting(7, DESCRIPTOR)).isTrue();
+        assertThat(transaction.tables().lockForWriting(7)).isTrue();
         transaction.put(ROW, new byte[] {1});
         return transaction;
     }
@@ -89,8 +90,8 @@ class LeaderLocksTest {
         var here = begin(leader);
 
         assertThat(here.lock(ROW, RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
-        assertThat(here.lockTable(7, DESCRIPTOR, SHARE, LockWait.NEVER)).isTrue();
-        assertThat(begin(follower).lockTable(7, DESCRIPTOR, 3, LockWait.NEVER)).isFalse();
+        assertThat(here.tables().lock(7, SHARE, LockWait.NEVER)).isTrue();
+        assertThat(begin(follower).tables().lock(7, 3, LockWait.NEVER)).isFalse();
         follower.commit(there);
         assertThat(here.lock(ROW, RowLockMode.UPDATE, LockWait.NEVER)).isTrue();
         assertThat(here.getNewest(ROW)).isNotNull();
@@ -130,18 +131,18 @@ class LeaderLocksTest {
 
     @Test
     void aSwitchover_carriesAllLocksOver() {
-        var session = leader.newSession(1);
+        var session = leader.newSession(1, DatabaseKeys.FIRST);
         assertThat(lock(session)).isTrue();
         var locker = leader.begin(Isolation.READ_COMMITTED, false, 0, session);
         locker.beginStatement(true);
-        locker.lockTable(7, DESCRIPTOR, SHARE, LockWait.BLOCK);
+        locker.tables().lock(7, SHARE, LockWait.BLOCK);
         locker.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         locker.put(OTHER_ROW, new byte[] {1});
         changeLeader();
 
         assertThat(isFree(follower, ROW)).isFalse();
-        assertThat(begin(follower).lockTable(7, DESCRIPTOR, 3, LockWait.NEVER)).isFalse();
-        assertThat(lock(follower.newSession(2))).isFalse();
+        assertThat(begin(follower).tables().lock(7, 3, LockWait.NEVER)).isFalse();
+        assertThat(lock(follower.newSession(2, DatabaseKeys.FIRST))).isFalse();
         leader.commit(locker);
         assertThat(isFree(follower, ROW)).isTrue();
     }
@@ -181,10 +182,10 @@ class LeaderLocksTest {
     @Test
     void aReader_goesOnWithoutItsLock_butCannotWrite() {
         var readers = List.of(begin(leader), begin(leader));
-        readers.forEach(reader -> reader.lockTable(7, DESCRIPTOR, 1, LockWait.BLOCK));
+        readers.forEach(reader -> reader.tables().lock(7, 1, LockWait.BLOCK));
         failOver();
-        assertThat(begin(follower).lockTable(7, DESCRIPTOR, 8, LockWait.NEVER)).isTrue();
-        assertThat(readers.getFirst().lockTable(8, DESCRIPTOR, 1, LockWait.BLOCK)).isTrue();
+        assertThat(begin(follower).tables().lock(7, 8, LockWait.NEVER)).isTrue();
+        assertThat(readers.getFirst().tables().lock(8, 1, LockWait.BLOCK)).isTrue();
         leader.commit(readers.getFirst());
         readers.getLast().put(ROW, new byte[] {1});
         assertFails(leader, readers.getLast());
@@ -194,7 +195,7 @@ class LeaderLocksTest {
     void aWriterThatLostItsLocks_cannotCommit_whereAnotherKeepsWritersOut() {
         var writer = writer(leader);
         failOver();
-        assertThat(begin(follower).lockTable(7, DESCRIPTOR, SHARE, LockWait.NEVER)).isTrue();
+        assertThat(begin(follower).tables().lock(7, SHARE, LockWait.NEVER)).isTrue();
         assertFails(leader, writer);
     }
 
@@ -203,7 +204,7 @@ class LeaderLocksTest {
         first.setFormat(2);
         long before = ReadSet.revision(first.record(DESCRIPTOR));
         var locker = writer(leader);
-        locker.lockTable(7, DESCRIPTOR, SHARE, LockWait.BLOCK);
+        locker.tables().lock(7, SHARE, LockWait.BLOCK);
         assertThat(ReadSet.revision(first.record(DESCRIPTOR))).isGreaterThan(before);
         leader.commit(locker);
     }
@@ -278,10 +279,10 @@ class LeaderLocksTest {
 
     @Test
     void aSession_commitsNothing_onceSomebodyElseHasHadItsAdvisoryLock() {
-        var session = leader.newSession(1);
+        var session = leader.newSession(1, DatabaseKeys.FIRST);
         assertThat(lock(session)).isTrue();
         failOver();
-        var other = follower.newSession(2);
+        var other = follower.newSession(2, DatabaseKeys.FIRST);
         assertThat(lock(other)).isTrue();
         other.close();
 

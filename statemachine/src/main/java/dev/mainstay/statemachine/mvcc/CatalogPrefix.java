@@ -11,6 +11,7 @@ public final class CatalogPrefix {
     public static final byte LAST_OBJECT = 'z';
 
     public static final byte GRANTS = 'a';
+    public static final byte DATABASE = 'b';
     public static final byte COMMENT = 'd';
     public static final byte ROUTINE = 'f';
     public static final byte ROLE_MEMBERSHIP = 'm';
@@ -22,6 +23,9 @@ public final class CatalogPrefix {
     public static final byte TYPE = 't';
     public static final byte ROLE = 'u';
     public static final byte EXTENSION = 'x';
+
+    /// The oid of a database follows, and then the letter of one of that database's own objects.
+    public static final byte IN_DATABASE = 'z';
 
     /// A range of rows that an open transaction is storing ahead of its commit.
     public static final byte RANGE_BEING_LOADED = 'B';
@@ -38,7 +42,7 @@ public final class CatalogPrefix {
     /// A replication slot.
     public static final byte SLOT = 'L';
 
-    /// The one key that holds what the last NOTIFY sent.
+    /// The key of each database that holds what its last NOTIFY sent.
     public static final byte NOTIFICATIONS = 'M';
 
     /// A name that an object has taken.

@@ -16,6 +16,7 @@ import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import io.grpc.ManagedChannel;
@@ -96,7 +97,7 @@ class RemoteSessionsTest {
     /// Begins a transaction that has locked its table, as every writer does before its first row.
     private static Transaction writer(Database database) {
         var transaction = begin(database);
-        assertThat(transaction.lockTableForWriting(7, new byte[] {'c', 'r', 7})).isTrue();
+        assertThat(transaction.tables().lockForWriting(7)).isTrue();
         return transaction;
     }
 
@@ -255,8 +256,8 @@ class RemoteSessionsTest {
     @Test
     void locksAreFree_whenTheCommitOrUnlockHasReturned() {
         var name = new SessionLocks.Name(1, false);
-        var there = follower.newSession(1);
-        var here = leader.newSession(2);
+        var there = follower.newSession(1, DatabaseKeys.FIRST);
+        var here = leader.newSession(2, DatabaseKeys.FIRST);
         for (int i = 0; i < 200; i++) {
             var writer = begin(follower);
             writer.lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
@@ -274,11 +275,21 @@ class RemoteSessionsTest {
     /// This test renews no lease, like a frozen node.
     @Test
     void aSilentNode_losesItsLocks_andCannotCommit() throws Exception {
-        var frozen = follower.begin(Isolation.READ_COMMITTED, false, 0, follower.newSession(1));
+        var frozen =
+                follower.begin(
+                        Isolation.READ_COMMITTED,
+                        false,
+                        0,
+                        follower.newSession(1, DatabaseKeys.FIRST));
         frozen.beginStatement(true);
         frozen.lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
         frozen.put(key(2), new byte[] {1});
-        var other = leader.begin(Isolation.READ_COMMITTED, false, 0, leader.newSession(2));
+        var other =
+                leader.begin(
+                        Isolation.READ_COMMITTED,
+                        false,
+                        0,
+                        leader.newSession(2, DatabaseKeys.FIRST));
         other.beginStatement(true);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var waiting =

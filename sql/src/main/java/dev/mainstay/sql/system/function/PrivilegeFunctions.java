@@ -137,16 +137,12 @@ final class PrivilegeFunctions {
     }
 
     private static @Nullable Target database(CallSite call, @Nullable Object database) {
-        assert call.env() != null;
-        boolean isKnown =
+        var catalog = call.env().catalog();
+        var found =
                 database instanceof Long
-                        ? oid(database) == BuiltInObjects.DATABASE
-                        : BuiltInObjects.DATABASE_NAME.equals(database);
-        if (!isKnown && !(database instanceof Long)) {
-            throw new SqlException(
-                    SqlState.INVALID_CATALOG_NAME, "database \"" + database + "\" does not exist");
-        }
-        return isKnown ? RolePrivileges.DATABASE : null;
+                        ? catalog.database(oid(database))
+                        : catalog.requireDatabase(String.valueOf(database));
+        return found == null ? null : RolePrivileges.database(found);
     }
 
     private static @Nullable Target type(CallSite call, @Nullable Object type) {

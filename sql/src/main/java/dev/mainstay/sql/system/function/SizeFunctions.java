@@ -2,12 +2,14 @@ package dev.mainstay.sql.system.function;
 
 import static dev.mainstay.sql.system.function.ResultValues.oid;
 
-import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.service.TableSizes;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// `pg_relation_size` and its relatives. Sizes are estimates, and 0 where there is none.
 final class SizeFunctions {
 
+    private static final int READ_ALL_STATS = 3375;
     private static final int DEFAULT_TABLESPACE = 1663;
     private static final int GLOBAL_TABLESPACE = 1664;
 
@@ -34,10 +37,15 @@ final class SizeFunctions {
                 .one("pg_table_size", (call, id) -> size(call, oid(id), Parts.TABLE))
                 .one("pg_indexes_size", (call, id) -> size(call, oid(id), Parts.INDEXES))
                 .one("pg_total_relation_size", (call, id) -> size(call, oid(id), Parts.ALL))
-                .one("pg_database_size_name", SizeFunctions::database)
+                .one(
+                        "pg_database_size_name",
+                        (call, name) ->
+                                database(
+                                        call,
+                                        call.env().catalog().requireDatabase(String.valueOf(name))))
                 .one(
                         "pg_database_size_oid",
-                        (call, id) -> oid(id) == BuiltInObjects.DATABASE ? all(call) : null)
+                        (call, id) -> database(call, call.env().catalog().database(oid(id))))
                 .one("pg_tablespace_size_name", SizeFunctions::namedTablespace)
                 .one("pg_tablespace_size_oid", (call, id) -> tablespace(call, oid(id)))
                 .one("pg_relation_filenode", SizeFunctions::fileNode)
@@ -80,12 +88,23 @@ final class SizeFunctions {
         return bytes;
     }
 
-    private static Object database(CallSite call, @Nullable Object name) {
-        if (!BuiltInObjects.DATABASE_NAME.equals(name)) {
-            throw new SqlException(
-                    SqlState.INVALID_CATALOG_NAME, "database \"" + name + "\" does not exist");
+    private static @Nullable Object database(CallSite call, @Nullable PgDatabase database) {
+        if (database == null) {
+            return null;
         }
-        return all(call);
+        var catalog = call.env().catalog();
+        var backend = call.env().session().backend();
+        var role = catalog.role(backend.currentRole());
+        var target = RolePrivileges.database(database);
+        if (!backend.isMemberOf(READ_ALL_STATS)
+                && (role == null
+                        || !new RolePrivileges(catalog, role)
+                                .has(target, AclPrivilege.CONNECT, false))) {
+            throw new SqlException(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "permission denied for database " + database.name());
+        }
+        return size(call, database);
     }
 
     private static @Nullable Object namedTablespace(CallSite call, @Nullable Object name) {
@@ -102,16 +121,23 @@ final class SizeFunctions {
     /// Returns a tablespace's size. Everything is in the default tablespace.
     private static @Nullable Object tablespace(CallSite call, int oid) {
         return switch (oid) {
-            case DEFAULT_TABLESPACE -> all(call);
+            case DEFAULT_TABLESPACE ->
+                    call.env().catalog().databases().stream()
+                            .mapToLong(one -> size(call, one))
+                            .sum();
             case GLOBAL_TABLESPACE -> 0L;
             default -> null;
         };
     }
 
-    private static Object all(CallSite call) {
+    private static long size(CallSite call, PgDatabase database) {
         var sizes = call.env().engine().sizes();
+        var catalog = call.env().catalog();
+        if (database.oid() != catalog.databaseOid()) {
+            catalog = call.env().session().backend().catalogOf(database.oid());
+        }
         long bytes = sizes.catalogBytes();
-        for (var relation : call.env().catalog().relations()) {
+        for (var relation : catalog.relations()) {
             bytes += size(sizes, relation, Parts.ALL);
         }
         return bytes;

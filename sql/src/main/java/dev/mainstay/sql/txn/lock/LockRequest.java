@@ -14,6 +14,11 @@ public record LockRequest(Key key, int mode) {
     public static final byte ADVISORY = 1;
     private static final byte RESERVATION = 2;
 
+    /// The lengths of the keys of table and advisory locks, without their database.
+    static final int TABLE_BYTES = 5;
+
+    public static final int ADVISORY_BYTES = 10;
+
     /// PostgreSQL's conflict matrix: for each mode of a table lock, the modes that conflict with
     /// it.
     private static final int[] TABLE_CONFLICTS = {
@@ -45,9 +50,9 @@ public record LockRequest(Key key, int mode) {
     /// REMOVAL and REWRITE.
     public static final int WRITE_MODES = bits(5, 6);
 
-    public static LockRequest ofTable(int relation, int mode) {
-        var key = ByteBuffer.allocate(1 + Integer.BYTES).put(TABLE).putInt(relation);
-        return new LockRequest(Key.wrap(key.array()), mode);
+    public static LockRequest ofTable(int database, int relation, int mode) {
+        var key = ByteBuffer.allocate(TABLE_BYTES).put(TABLE).putInt(relation);
+        return new LockRequest(DatabaseKeys.suffixed(database, key.array()), mode);
     }
 
     /// Returns the key that stands, in a reclaim, for all row locks in the table or index of a row.

@@ -28,4 +28,10 @@ public record LockStatus(int session, LockRequest request, long sinceMillis) {
     public boolean isAdvisory() {
         return request.key().bytes()[0] == LockRequest.ADVISORY;
     }
+
+    /// Returns the oid of the database of a table lock or an advisory lock.
+    public int database() {
+        return DatabaseKeys.suffix(
+                request.key(), isAdvisory() ? LockRequest.ADVISORY_BYTES : LockRequest.TABLE_BYTES);
+    }
 }

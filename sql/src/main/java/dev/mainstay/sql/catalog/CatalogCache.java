@@ -1,0 +1,133 @@
+package dev.mainstay.sql.catalog;
+
+import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Caches the committed catalog of one database. All sessions share the newest snapshot, which is
+/// reloaded only when a transaction sees another epoch. Thread-safe.
+final class CatalogCache {
+
+    /// The most changes that are followed one by one. A database that nobody uses falls behind by
+    /// the DDL of all others.
+    private static final int FOLLOWED_MAX = 1_000;
+
+    /// The revision of a stored key.
+    private record Stored(Key key, long revision) {}
+
+    /// A snapshot with the revisions it was read from. The next load decodes only other revisions.
+    private record Loaded(
+            long epoch, PersistentMap<Key, Stored> stored, CatalogSnapshot snapshot) {}
+
+    private final int database;
+
+    /// Any session that sees a newer epoch replaces it. Races are harmless, since snapshots of one
+    /// epoch are equal.
+    private volatile Loaded newest;
+
+    /// The last loaded snapshot that was not the newest, for reads that are paused or delayed. Any
+    /// session replaces it.
+    private volatile Loaded older;
+
+    CatalogCache(int database) {
+        this.database = database;
+        newest = new Loaded(0, new PersistentMap<>(), CatalogSnapshot.initial(database));
+        older = newest;
+    }
+
+    CatalogSnapshot newest() {
+        return newest.snapshot;
+    }
+
+    /// Returns the catalog that was committed as of the transaction's snapshot.
+    ///
+    /// @param last the caller's previous result, or null
+    CatalogSnapshot committed(Transaction transaction, @Nullable CatalogSnapshot last) {
+        var row = transaction.getCommitted(CatalogKeys.EPOCH.bytes());
+        long epoch = row == null ? 0 : row.revision();
+        var known = newest;
+        if (known.epoch == epoch) {
+            return known.snapshot;
+        }
+        var other = older;
+        if (other.epoch == epoch) {
+            return other.snapshot;
+        }
+        if (last != null && last.epoch() == epoch) {
+            return last;
+        }
+        var base = known.epoch > epoch && other.epoch < epoch && other.epoch != 0 ? other : known;
+        var loaded = load(transaction, row, base);
+        if (epoch > newest.epoch) {
+            newest = loaded;
+        } else {
+            older = loaded;
+        }
+        return loaded.snapshot;
+    }
+
+    private Loaded load(Transaction transaction, @Nullable StoredRow epoch, Loaded base) {
+        var keys = listedSince(transaction, epoch, base.epoch);
+        // CREATE and DROP DATABASE list only the database, and none of its objects.
+        if (keys == null || keys.contains(PgDatabase.key(database))) {
+            keys = compareAll(transaction, base);
+        }
+        var stored = base.stored;
+        var objects = new HashMap<Key, @Nullable CatalogObject>();
+        for (var storedKey : keys) {
+            var key = CatalogKeys.inDatabase(database, storedKey);
+            if (key != null) {
+                var row = transaction.getCommitted(storedKey.bytes());
+                var known = row == null ? null : new Stored(storedKey, row.revision());
+                stored = stored.with(storedKey, known);
+                objects.put(key, CatalogStore.decode(key, row));
+            }
+        }
+        long number = epoch == null ? 0 : epoch.revision();
+        return new Loaded(
+                number, stored, base.snapshot.with(objects.keySet(), objects::get, number));
+    }
+
+    /// Returns the stored keys that were written after the epoch `since`, as the versions of the
+    /// epoch key list them; null if a list is missing.
+    private static @Nullable Set<Key> listedSince(
+            Transaction transaction, @Nullable StoredRow newest, long since) {
+        var keys = new HashSet<Key>();
+        var epoch = since == 0 ? null : newest;
+        for (int i = 0;
+                i < FOLLOWED_MAX
+                        && epoch != null
+                        && epoch.revision() > since
+                        && CatalogChange.addKeys(epoch, keys);
+                i++) {
+            epoch = transaction.snapshots().overwritten(CatalogKeys.EPOCH, epoch.revision());
+        }
+        return epoch != null && epoch.revision() == since ? keys : null;
+    }
+
+    /// Finds the stored keys that have changed by reading the database's whole catalog.
+    private Set<Key> compareAll(Transaction transaction, Loaded base) {
+        var changed = new HashSet<Key>();
+        base.stored.values().forEach(known -> changed.add(known.key));
+        for (var range : CatalogKeys.ranges(database)) {
+            var to = Objects.requireNonNull(range.to());
+            try (var rows = transaction.scanCommitted(range.from().bytes(), to.bytes())) {
+                while (rows.next()) {
+                    var key = Key.copyOf(rows.key());
+                    var known = base.stored.get(key);
+                    if (known != null && known.revision == rows.revision()) {
+                        changed.remove(key);
+                    } else {
+                        changed.add(key);
+                    }
+                }
+            }
+        }
+        return changed;
+    }
+}
