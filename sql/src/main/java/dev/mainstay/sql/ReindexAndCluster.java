@@ -1,6 +1,7 @@
 package dev.mainstay.sql;
 
 import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.ReindexObjectType;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
@@ -141,7 +142,7 @@ final class ReindexAndCluster {
 
     /// Resolves a table, or the table of an index, and checks that the user owns it.
     private Relation check(RangeVar name, boolean isIndex) {
-        var schema = name.schemaname();
+        var schema = QualifiedName.of(name, catalog).schema();
         var namespace = schema == null ? null : catalog.namespace(schema);
         var path =
                 schema == null

@@ -4,6 +4,7 @@ import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.ast.Expression;
@@ -281,7 +282,7 @@ public final class SqlEngine implements Engine {
     @Override
     public Relation relation(RangeVar name, StatementContext work) {
         var catalog = work.env().catalog();
-        var schema = name.schemaname();
+        var schema = QualifiedName.of(name, catalog).schema();
         List<Integer> path = catalog.searchPath();
         if (schema != null) {
             var namespace = catalog.namespace(schema);

@@ -41,7 +41,7 @@ final class ObjectNameReader {
     }
 
     private int relation(List<String> names) {
-        var qualified = QualifiedName.of(names, catalog);
+        var qualified = QualifiedName.ofRelation(names, catalog);
         var schema = qualified.schema();
         var path =
                 schema == null ? searchPath : List.of(QualifiedName.namespace(schema, catalog, 0));

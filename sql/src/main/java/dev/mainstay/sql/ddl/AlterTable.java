@@ -21,7 +21,7 @@ final class AlterTable {
 
     void run(AlterTableStmt statement) {
         var name = statement.relation();
-        if (statement.missingOk() && ddl.find(name.schemaname(), name.relname()) == null) {
+        if (statement.missingOk() && ddl.find(name) == null) {
             ddl.notice("relation \"" + name.relname() + "\" does not exist, skipping");
             return;
         }

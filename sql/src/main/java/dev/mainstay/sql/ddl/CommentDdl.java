@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.ObjectStmt.CommentStmt;
 import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
@@ -98,7 +99,7 @@ final class CommentDdl {
     }
 
     private DdlStatement.Resolved get(List<String> names) {
-        var schema = names.size() > 1 ? names.get(names.size() - 2) : null;
+        var schema = QualifiedName.ofRelation(names, ddl.view()).schema();
         var found = ddl.find(schema, names.getLast());
         if (found == null) {
             if (schema != null) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.ObjectStmt.AlterFunctionStmt;
@@ -151,8 +152,7 @@ final class CreateRoutine {
     /// Resolves `table.column%TYPE`.
     private int ofColumn(TypeName written) {
         var names = written.names();
-        var schema = names.size() > 2 ? names.get(names.size() - 3) : null;
-        var found = ddl.find(schema, names.get(names.size() - 2));
+        var found = ddl.find(QualifiedName.ofParent(names, ddl.view()));
         if (found == null) {
             throw DdlErrors.noRelation(names.get(names.size() - 2));
         }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.analyze.AnalyzerContext;
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.ast.RoleSpec;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.BuiltInObjects;
@@ -209,8 +210,7 @@ final class DdlStatement {
 
     /// Returns the schema for a new relation.
     int creationNamespace(RangeVar name) {
-        checkDatabase(name);
-        var schema = name.schemaname();
+        var schema = QualifiedName.of(name, view()).schema();
         if (name.relpersistence() == Persistence.TEMPORARY) {
             if (schema != null && !schema.startsWith("pg_temp")) {
                 throw DdlErrors.invalidTable(
@@ -240,7 +240,7 @@ final class DdlStatement {
 
     /// Returns the schema for a new object with this qualified name.
     int creationNamespace(List<String> name) {
-        return creationNamespace(name.size() > 1 ? name.get(name.size() - 2) : null);
+        return creationNamespace(QualifiedName.of(name, view()).schema());
     }
 
     /// Refuses to create an object in `pg_catalog` or `ha`.
@@ -265,15 +265,6 @@ final class DdlStatement {
         return allows(Feature.MORE_KEY_TYPES) ? 1 : 0;
     }
 
-    private void checkDatabase(RangeVar name) {
-        var database = name.catalogname();
-        if (database != null && !database.equals(view().currentDatabase().name())) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "cross-database references are not implemented: \"" + name.text() + "\"");
-        }
-    }
-
     /// The result of a name look-up: a relation, or an index with its table.
     record Resolved(Relation relation, Relation.@Nullable Index index) {
 
@@ -284,6 +275,14 @@ final class DdlStatement {
         RelationKind kind() {
             return index == null ? relation.kind() : RelationKind.INDEX;
         }
+    }
+
+    @Nullable Resolved find(RangeVar name) {
+        return find(QualifiedName.of(name, view()));
+    }
+
+    @Nullable Resolved find(QualifiedName name) {
+        return find(name.schema(), name.name());
     }
 
     @Nullable Resolved find(@Nullable String schema, String name) {
@@ -322,8 +321,7 @@ final class DdlStatement {
 
     /// Looks up a relation or index, or throws 42P01 or 3F000.
     Resolved get(RangeVar name) {
-        checkDatabase(name);
-        var schema = name.schemaname();
+        var schema = QualifiedName.of(name, view()).schema();
         var found = find(schema, name.relname());
         if (found == null) {
             if (schema != null && view().namespace(schema) == null) {

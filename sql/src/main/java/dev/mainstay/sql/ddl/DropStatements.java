@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.ObjectStmt.DropStmt;
 import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
@@ -73,8 +74,7 @@ final class DropStatements {
 
     private @Nullable ObjectAddress trigger(DropStmt statement, ObjectWithArgs object) {
         var names = object.names();
-        var schema = names.size() > 2 ? names.get(names.size() - 3) : null;
-        var found = ddl.find(schema, names.get(names.size() - 2));
+        var found = ddl.find(QualifiedName.ofParent(names, ddl.view()));
         if (found == null) {
             return missing(statement, object);
         }
@@ -108,7 +108,7 @@ final class DropStatements {
 
     private @Nullable ObjectAddress relation(DropStmt statement, List<String> names) {
         var type = statement.removeType();
-        var schema = names.size() > 1 ? names.get(names.size() - 2) : null;
+        var schema = QualifiedName.ofRelation(names, ddl.view()).schema();
         if (schema != null && ddl.view().namespace(schema) == null) {
             return absent(statement, DdlErrors.noSchema(schema));
         }
@@ -260,8 +260,7 @@ final class DropStatements {
                                                 ? "relation"
                                                 : "table",
                                         table);
-                var schema = names.size() > 2 ? names.get(names.size() - 3) : null;
-                if (ddl.find(schema, names.get(names.size() - 2)) == null) {
+                if (ddl.find(QualifiedName.ofParent(names, ddl.view())) == null) {
                     return absent(statement, DdlErrors.noRelation(table));
                 }
             }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.ast.TableElement.ForeignKey;
 import dev.mainstay.sql.catalog.Relation;
@@ -95,7 +96,7 @@ final class ForeignKeyDdl {
 
     private Relation parent(RelationDraft table, ForeignKey key) {
         var name = key.pktable();
-        var schema = name.schemaname();
+        var schema = QualifiedName.of(name, ddl.view()).schema();
         boolean isSelf =
                 name.relname().equals(table.name)
                         && (schema == null || ddl.namespace(schema) == table.namespace)

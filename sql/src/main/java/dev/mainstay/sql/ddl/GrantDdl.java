@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.access.RolePrivileges.Target;
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
@@ -146,7 +147,7 @@ final class GrantDdl {
     }
 
     private Target relation(ObjectType type, List<String> names) {
-        var schema = names.size() > 1 ? names.get(names.size() - 2) : null;
+        var schema = QualifiedName.ofRelation(names, ddl.view()).schema();
         var found = ddl.find(schema, names.getLast());
         if (found == null) {
             throw DdlErrors.noRelation(String.join(".", names));

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.ObjectStmt.AlterObjectSchemaStmt;
 import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
@@ -33,7 +34,7 @@ final class RenameDdl {
         if (name == null) {
             throw new IllegalStateException("no relation is named");
         }
-        if (missingOk && ddl.find(name.schemaname(), name.relname()) == null) {
+        if (missingOk && ddl.find(name) == null) {
             ddl.notice("relation \"" + name.relname() + "\" does not exist, skipping");
             return null;
         }
@@ -62,11 +63,10 @@ final class RenameDdl {
 
     private void trigger(RenameStmt statement) {
         var names = object(statement).names();
-        var schema = names.size() > 2 ? names.get(names.size() - 3) : null;
-        var table = names.get(names.size() - 2);
-        var found = ddl.find(schema, table);
+        var table = QualifiedName.ofParent(names, ddl.view());
+        var found = ddl.find(table);
         if (found == null) {
-            throw DdlErrors.noRelation(table);
+            throw DdlErrors.noRelation(table.name());
         }
         ddl.permissions().checkOwner(found);
         ddl.lock(found.relation(), TableLockMode.ACCESS_EXCLUSIVE);

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
 import dev.mainstay.sql.ast.ObjectType;
@@ -74,7 +75,7 @@ final class RoutineNames {
     /// Returns the matching routines on the search path. With argument types, the first schema with
     /// a match wins.
     private List<Routine> find(List<String> names, @Nullable List<Integer> types) {
-        var schema = names.size() > 1 ? names.get(names.size() - 2) : null;
+        var schema = QualifiedName.of(names, ddl.view()).schema();
         var path = ddl.routinePath(schema);
         var found = new ArrayList<Routine>();
         for (int namespace : path) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.TableStmt.AlterSeqStmt;
 import dev.mainstay.sql.ast.TableStmt.CreateSeqStmt;
@@ -94,7 +95,7 @@ final class SequenceDdl {
 
     void alter(AlterSeqStmt statement) {
         var name = statement.sequence();
-        if (statement.missingOk() && ddl.find(name.schemaname(), name.relname()) == null) {
+        if (statement.missingOk() && ddl.find(name) == null) {
             ddl.notice("relation \"" + name.relname() + "\" does not exist, skipping");
             return;
         }
@@ -163,7 +164,7 @@ final class SequenceDdl {
             }
             return withOwner(sequence, known, 0, 0);
         }
-        var schema = names.size() > 2 ? names.get(names.size() - 3) : null;
+        var schema = QualifiedName.ofParent(names, ddl.view()).schema();
         var tableName = names.get(names.size() - 2);
         var found = ddl.find(schema, tableName);
         if (found == null) {

@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.analyze.Analyzer;
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.ObjectStmt.CreateTrigStmt;
 import dev.mainstay.sql.ast.TriggerTiming;
@@ -163,7 +164,7 @@ final class TriggerDdl {
     }
 
     private int function(List<String> names) {
-        var schema = names.size() > 1 ? names.get(names.size() - 2) : null;
+        var schema = QualifiedName.of(names, ddl.view()).schema();
         var path = ddl.routinePath(schema);
         for (int namespace : path) {
             for (var routine : ddl.view().routines(names.getLast())) {

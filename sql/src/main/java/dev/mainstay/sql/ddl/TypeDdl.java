@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.ast.ObjectStmt.AlterEnumStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CompositeTypeStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CreateEnumStmt;
@@ -37,8 +38,9 @@ final class TypeDdl {
     /// Returns the enum or domain with this name, or null.
     @Nullable UserType get(List<String> name) {
         var last = name.getLast();
-        if (name.size() > 1) {
-            int namespace = ddl.namespace(name.get(name.size() - 2));
+        var schema = QualifiedName.of(name, ddl.view()).schema();
+        if (schema != null) {
+            int namespace = ddl.namespace(schema);
             var type = ddl.view().type(namespace, last);
             return type == null ? null : ddl.view().userType(type.oid());
         }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.routine;
 
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogView;
@@ -95,7 +96,7 @@ final class VariableAllocator {
                     SqlState.SYNTAX_ERROR, "variable \"" + names.getFirst() + "\" does not exist");
         }
         var table = names.get(names.size() - 2);
-        var relation = find(names.size() > 2 ? names.get(names.size() - 3) : null, table);
+        var relation = find(QualifiedName.ofParent(names, catalog).schema(), table);
         if (relation == null) {
             throw new SqlException(
                     SqlState.UNDEFINED_TABLE, "relation \"" + table + "\" does not exist");

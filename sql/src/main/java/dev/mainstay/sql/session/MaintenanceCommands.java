@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.ast.SessionStmt.ConstraintsSetStmt;
 import dev.mainstay.sql.ast.SessionStmt.DiscardMode;
 import dev.mainstay.sql.ast.SessionStmt.DiscardStmt;
@@ -65,7 +66,7 @@ final class MaintenanceCommands {
     private List<Integer> deferrable(RangeVar name) {
         var catalog = context.work().env().catalog();
         var path = catalog.searchPath();
-        var schema = name.schemaname();
+        var schema = QualifiedName.of(name, catalog).schema();
         if (schema != null) {
             var namespace = catalog.namespace(schema);
             path = namespace == null ? List.of() : List.of(namespace.oid());
