@@ -23,7 +23,7 @@ class LeaderLocksTest {
 
     private static final byte[] ROW = {'t', 1};
     private static final byte[] OTHER_ROW = {'t', 2};
-    private static final byte[] DESCRIPTOR = {'c', 'r', 7};
+    private static final byte[] DESCRIPTOR = DatabaseKeys.descriptor(DatabaseKeys.FIRST, 7);
     private static final int SHARE = TableLockMode.SHARE;
     private static final SessionLocks.Name NAME = new SessionLocks.Name(1, false);
 
