@@ -1,18 +1,14 @@
 package dev.mainstay.sql;
 
-import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.CatalogRepair;
 import dev.mainstay.sql.deparse.SqlQuoting;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.SessionClient;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.Database;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -20,7 +16,8 @@ import java.util.function.Consumer;
 
 /// Runs REINDEX on the indexes that [KeyVersions] finds, each in a transaction of its own. An index
 /// that cannot be built, usually because of duplicates, is marked invalid, so that no query uses
-/// it. Runs on the leader, once every member reads the new keys.
+/// it. Runs on the leader, once every member reads the new keys. Only the first database can have
+/// such indexes, since CREATE DATABASE does not copy them.
 public final class IndexUpgrade {
 
     /// The classes of errors that a retry may not meet again.
@@ -51,36 +48,28 @@ public final class IndexUpgrade {
     /// Whether [#run] has work to do. Not thread-safe.
     public boolean isNeeded() {
         var catalog = sessions.currentCatalog();
-        if (catalog.epoch() != cleanEpoch && outdated(catalog).isEmpty()) {
+        if (catalog.epoch() != cleanEpoch && KeyVersions.outdated(catalog).isEmpty()) {
             cleanEpoch = catalog.epoch();
         }
         return catalog.epoch() != cleanEpoch;
     }
 
-    private static List<Relation.Index> outdated(CatalogView catalog) {
-        return catalog.relations().stream()
-                .filter(table -> table.session() == 0)
-                .flatMap(table -> table.indexes().stream())
-                .filter(index -> index.isValid() && KeyVersions.isOutdated(index, catalog))
-                .toList();
-    }
-
     /// Tries each outdated index once, and reports one sentence about each.
     public void run(Consumer<String> report) {
         var catalog = sessions.currentCatalog();
-        for (var index : outdated(catalog)) {
+        for (var index : KeyVersions.outdated(catalog)) {
             var table = Objects.requireNonNull(catalog.tableOfIndex(index.oid()));
             var schema = catalog.namespace(table.namespace());
             if (schema != null) {
                 var name = SqlQuoting.quote(schema.name(), index.name());
-                report.accept("index " + name + upgrade(index, name, catalog));
+                report.accept("index " + name + upgrade(index, name));
             }
         }
     }
 
-    private String upgrade(Relation.Index index, String name, CatalogView catalog) {
+    private String upgrade(Relation.Index index, String name) {
         try {
-            execute("REINDEX INDEX " + name, catalog);
+            execute("REINDEX INDEX " + name);
             return " has the new form of keys";
         } catch (SqlException e) {
             if (TRANSIENT.contains(e.code().substring(0, 2))
@@ -94,11 +83,8 @@ public final class IndexUpgrade {
         }
     }
 
-    private void execute(String statement, CatalogView catalog) {
-        var superuser = Objects.requireNonNull(catalog.role(BuiltInObjects.SUPERUSER));
-        var login = new Login(superuser.name(), true, catalog.currentDatabase().name());
-        try (var session = sessions.open(login, client)) {
-            session.begin(superuser, SETTINGS);
+    private void execute(String statement) {
+        try (var session = sessions.openInternal(client, SETTINGS)) {
             try {
                 session.query(statement);
                 session.sync();

@@ -9,6 +9,7 @@ import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,8 @@ import org.junit.jupiter.api.Test;
 /// `scripts/ddl/databases.txt`.
 class DatabasesTest {
 
-    private final Database database = MemoryReplica.database();
+    private final MemoryReplica replica = new MemoryReplica();
+    private final Database database = replica.newDatabase();
     private final SqlEngine engine = new SqlEngine(database, new OneNodeCluster());
     private final CatalogStore catalogs = new CatalogStore();
     private final Sessions sessions = new Sessions(database, catalogs, engine, 0, 10);
@@ -244,6 +246,56 @@ class DatabasesTest {
         ask(postgres, "alter database a owner to bob");
         assertThat(client.ask(ann, "create table u ()")).startsWith("! 42501");
         assertThat(client.ask(postgres, "drop role ann")).startsWith("! 2BP01");
+    }
+
+    @Test
+    void theOwnersSettings_doNotReachTheNodesOwnSessions() {
+        ask(postgres, "create role ann login; alter database postgres owner to ann");
+        var ann = connect(sessions, "postgres", "ann");
+        ask(ann, "create view pg_class as select 'of ann' relname");
+        ask(ann, "alter database postgres set search_path = public, pg_catalog");
+        ask(ann, "alter database postgres set default_transaction_read_only = on");
+
+        try (var internal = sessions.openInternal(client, Map.of())) {
+            assertThat(ask(internal, "select count(*) from pg_class where relname = 'of ann'"))
+                    .isEqualTo("0");
+            assertThat(ask(internal, "create role bob")).isEqualTo("CREATE ROLE");
+        }
+    }
+
+    @Test
+    void aStoredSessionUser_isIgnored() {
+        ask(postgres, "create role ann login; create role bob");
+        ask(postgres, "alter database postgres set session_authorization = bob");
+        var ann = connect(sessions, "postgres", "ann");
+
+        ask(ann, "discard all");
+
+        assertThat(ask(ann, "select session_user")).isEqualTo("ann");
+    }
+
+    @Test
+    void duringAnUpgrade_toolsFindOnlyTheFirstDatabase() {
+        var connectable = "select string_agg(datname, ' ') from pg_database where datallowconn";
+        replica.setFormat(2);
+        assertThat(ask(postgres, connectable)).isEqualTo("postgres");
+
+        replica.setFormat(Feature.NEWEST_FORMAT);
+        assertThat(ask(postgres, connectable)).isEqualTo("postgres template1");
+    }
+
+    @Test
+    void aSessionThatARenameHasMissed_isTerminated() {
+        ask(postgres, "create database a");
+        var missed = new TextClient();
+        open.add(silent.open(new Login("postgres", true, "a"), missed));
+        silent.runWatchdog();
+        assertThat(missed.isTerminated).isFalse();
+
+        ask(postgres, "alter database a rename to b");
+        silent.runWatchdog();
+
+        assertThat(missed.isTerminated).isTrue();
     }
 
     @Test

@@ -94,6 +94,17 @@ class IndexUpgradeTest {
     }
 
     @Test
+    void aDatabase_isCopiedOnlyAfterItsUpgrade() {
+        replica.setFormat(2);
+        ask("create table t (c char(3) primary key)");
+        replica.setFormat(Feature.NEWEST_FORMAT);
+
+        assertThat(ask("create database copy template postgres")).startsWith("! 55006");
+        upgrade.run(_ -> {});
+        assertThat(ask("create database copy template postgres")).startsWith("CREATE DATABASE");
+    }
+
+    @Test
     void soundKeys_stayWhereTheyAre() {
         upgradeAfter(
                 """

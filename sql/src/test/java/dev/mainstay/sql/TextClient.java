@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// tag; an error as `! SQLSTATE message`.
 final class TextClient implements SessionClient {
 
+    volatile boolean isTerminated;
+
     private final StringBuilder text = new StringBuilder();
     private Formats formats = Formats.DEFAULT;
 
@@ -65,7 +67,9 @@ final class TextClient implements SessionClient {
     public void sendNotice(Notice notice) {}
 
     @Override
-    public void terminate() {}
+    public void terminate() {
+        isTerminated = true;
+    }
 
     @Override
     public void notifyLater() {}

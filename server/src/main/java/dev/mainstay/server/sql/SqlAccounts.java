@@ -1,11 +1,9 @@
 package dev.mainstay.server.sql;
 
 import dev.mainstay.server.kv.SqlUsers;
-import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.StoredRoles;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.HashMap;
@@ -112,22 +110,13 @@ public final class SqlAccounts implements SqlUsers {
 
     /// Runs a statement as the superuser, routed to the leader.
     private void run(String statement) throws Refused {
-        var running = running();
-        try {
-            var catalog = running.currentCatalog();
-            var superuser = catalog.role(BuiltInObjects.SUPERUSER);
-            if (superuser == null) {
-                throw new Refused(Reason.NOT_NOW);
-            }
-            var login = new Login(superuser.name(), true, catalog.databases().getFirst().name());
-            try (var session = running.open(login, new DiscardingClient())) {
-                session.begin(superuser, Map.of("ha.route", "leader"));
-                try {
-                    session.query(statement);
-                    session.sync();
-                } catch (SqlException e) {
-                    throw session.fail(e);
-                }
+        try (var session =
+                running().openInternal(new DiscardingClient(), Map.of("ha.route", "leader"))) {
+            try {
+                session.query(statement);
+                session.sync();
+            } catch (SqlException e) {
+                throw session.fail(e);
             }
         } catch (SqlException e) {
             throw refused(e);

@@ -1,8 +1,6 @@
 package dev.mainstay.server.sql;
 
-import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Sessions;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +31,8 @@ final class SqlWarmup {
         boolean isDone = false;
         while (!isDone && !isStopping.getAsBoolean()) {
             try {
-                isDone = run(sessions);
+                run(sessions);
+                isDone = true;
             } catch (SqlException e) {
                 LOG.debug("no statement can be carried out yet", e);
             }
@@ -43,20 +42,13 @@ final class SqlWarmup {
         }
     }
 
-    private static boolean run(Sessions sessions) {
-        var catalog = sessions.currentCatalog();
-        var superuser = catalog.role(BuiltInObjects.SUPERUSER);
-        if (superuser == null) {
-            return false;
-        }
-        var login = new Login(superuser.name(), true, catalog.databases().getFirst().name());
-        try (var session = sessions.open(login, new DiscardingClient())) {
-            session.begin(superuser, Map.of("ha.read_mode", "local"));
+    private static void run(Sessions sessions) {
+        try (var session =
+                sessions.openInternal(new DiscardingClient(), Map.of("ha.read_mode", "local"))) {
             for (var text : STATEMENTS) {
                 session.query(text);
                 session.sync();
             }
         }
-        return true;
     }
 }

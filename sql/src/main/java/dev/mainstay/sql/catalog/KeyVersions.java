@@ -8,6 +8,7 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -75,5 +76,14 @@ public final class KeyVersions {
             case PgRecord row -> Arrays.stream(row.fields()).anyMatch(KeyVersions::isAmbiguous);
             case null, default -> false;
         };
+    }
+
+    /// Returns the valid indexes of permanent tables that must be rebuilt.
+    public static List<Relation.Index> outdated(CatalogView catalog) {
+        return catalog.relations().stream()
+                .filter(table -> table.session() == 0)
+                .flatMap(table -> table.indexes().stream())
+                .filter(index -> index.isValid() && isOutdated(index, catalog))
+                .toList();
     }
 }

@@ -2,8 +2,11 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.table.TableRewrite;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Transaction;
@@ -37,6 +40,12 @@ final class DatabaseCopy {
         try {
             reader.beginStatement(true);
             var copy = new DatabaseCopy(ddl, reader);
+            if (!KeyVersions.outdated(copy.template).isEmpty()) {
+                throw new SqlException(
+                                SqlState.OBJECT_IN_USE,
+                                "indexes of the source database are being upgraded")
+                        .withHint("Try again when the leader has rebuilt them.");
+            }
             ddl.editor.fill(target, copy.template.ownObjects().stream().map(copy::of).toList());
         } finally {
             transactions.rollback(reader);

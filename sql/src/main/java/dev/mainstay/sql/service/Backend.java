@@ -15,6 +15,9 @@ public interface Backend {
 
     String database();
 
+    /// Returns false until an upgrade is finished: clients can connect only to the first database.
+    boolean allowsSeveralDatabases();
+
     /// Returns the newest committed catalog of any database.
     CatalogView catalogOf(int database);
 

@@ -36,6 +36,10 @@ final class InitialSettings {
     private static void apply(
             SessionSettings settings, Map<String, String> values, SessionClient client) {
         values.forEach((name, value) -> {
+            // As in PostgreSQL, the login overrides a stored session user.
+            if (name.equalsIgnoreCase("session_authorization")) {
+                return;
+            }
             try {
                 settings.setDefaultUnchecked(name, value);
             } catch (SqlException e) {

@@ -77,7 +77,7 @@ public final class Session implements AutoCloseable {
     /// The connection limits count only the sessions of this node.
     private void checkAdmitted(CatalogView catalog, Role role) {
         var database = catalog.currentDatabase();
-        if (!database.allowsConnections() && context.login.address() != null) {
+        if (!database.allowsConnections()) {
             throw new SqlException(
                     SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                     "database \"" + database.name() + "\" is not currently accepting connections");
@@ -293,8 +293,9 @@ public final class Session implements AutoCloseable {
 
     /// Terminates the session as soon as possible. Any thread.
     public void terminate() {
-        context.cancellation.request(Cancellation.BY_USER);
+        // In the other order, the client could be told that its statement was only cancelled.
         client.terminate();
+        context.cancellation.request(Cancellation.BY_USER);
     }
 
     /// Applies `ha.on_demote` after a change of leader. Called by one background thread.

@@ -12,6 +12,7 @@ import dev.mainstay.sql.setting.LsnSetting;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.type.ObjectNames;
 import java.util.Collection;
 import java.util.HashMap;
@@ -66,6 +67,11 @@ final class SessionState implements Backend, SessionSettings.Session {
     @Override
     public String database() {
         return context.login.database();
+    }
+
+    @Override
+    public boolean allowsSeveralDatabases() {
+        return context.node.database().store().allows(Feature.DATABASES);
     }
 
     @Override

@@ -19,11 +19,13 @@ final class SessionWatchdog {
         this.context = context;
     }
 
-    /// Whether the session must be terminated because its database or its role was dropped.
+    /// Whether the session must be terminated because its role was dropped, or because DROP or
+    /// RENAME of its database has missed it.
     ///
     /// @param catalog must have been read after the session began
     boolean mustEnd(CatalogView catalog) {
-        if (catalog.database(context.databaseOid) == null) {
+        var database = catalog.database(context.databaseOid);
+        if (database == null || !database.name().equals(context.login.database())) {
             return true;
         }
         return context.loginRole != 0

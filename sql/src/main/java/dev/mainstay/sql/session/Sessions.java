@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -97,6 +98,18 @@ public final class Sessions implements Backends, AutoCloseable {
                 return session;
             }
         }
+    }
+
+    /// Opens a session of the node itself, as the superuser, in the first database that exists. No
+    /// settings of databases and roles apply: a database's owner could otherwise choose the
+    /// `search_path`, and so have the superuser run the owner's code.
+    public Session openInternal(SessionClient client, Map<String, String> settings) {
+        var now = currentCatalog();
+        var superuser = Objects.requireNonNull(now.role(BuiltInObjects.SUPERUSER));
+        var session =
+                open(new Login(superuser.name(), true, now.databases().getFirst().name()), client);
+        settings.forEach(session.settings()::setDefault);
+        return session;
     }
 
     private static int roleOf(String user, CatalogSnapshot catalog) {

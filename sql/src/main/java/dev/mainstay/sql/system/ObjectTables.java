@@ -67,7 +67,10 @@ final class ObjectTables {
 
     static void databases(SystemScan request) {
         var catalog = request.catalog();
+        // During an upgrade, pg_dumpall and `vacuumdb --all` must skip the templates.
+        boolean allowsSeveral = request.env().session().backend().allowsSeveralDatabases();
         for (var database : catalog.databases()) {
+            boolean isUsable = allowsSeveral || database.oid() == BuiltInObjects.FIRST_DATABASE;
             var grants = catalog.grants(BuiltInObjects.CLASS_DATABASE, database.oid(), 0);
             request.add(
                     new SystemRowBuilder(16)
@@ -77,7 +80,7 @@ final class ObjectTables {
                             .int4(UTF8)
                             .letter('c')
                             .flag(database.isTemplate())
-                            .flag(database.allowsConnections())
+                            .flag(isUsable && database.allowsConnections())
                             .int4(database.connectionLimit())
                             .oid(3)
                             .oid(1)
