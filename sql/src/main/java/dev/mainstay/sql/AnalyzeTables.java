@@ -23,10 +23,10 @@ import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.table.ExpressionSampler;
 import dev.mainstay.sql.table.RowSampler;
 import dev.mainstay.sql.table.TableLayout;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
@@ -49,13 +49,16 @@ final class AnalyzeTables {
     /// A larger table is sampled instead of scanned, and its number of rows is an estimate.
     private static final long SCANNED_BYTES_MAX = 128 << 20;
 
-    private final Database database;
+    private final TransactionManager transactions;
     private final StatementContext work;
     private final ReindexAndCluster upkeep;
     private final Function<Plan.Statement, Rows> runner;
 
-    AnalyzeTables(Database database, StatementContext work, Function<Plan.Statement, Rows> runner) {
-        this.database = database;
+    AnalyzeTables(
+            TransactionManager transactions,
+            StatementContext work,
+            Function<Plan.Statement, Rows> runner) {
+        this.transactions = transactions;
         this.work = work;
         this.runner = runner;
         this.upkeep = new ReindexAndCluster(work.env(), work.transaction());
@@ -139,7 +142,7 @@ final class AnalyzeTables {
         // Only a scan sees the rows that the transaction has written itself.
         boolean hasWritten = transaction.hasId();
         var before = work.catalog().snapshot(transaction);
-        var editor = new CatalogEditor(database, transaction, work.catalog(), before);
+        var editor = new CatalogEditor(transactions, transaction, work.catalog(), before);
         for (var table : tables) {
             var own = new EnumMap<Kind, Long>(Kind.class);
             for (var kind : List.of(Kind.SCANS, Kind.READ)) {
@@ -149,15 +152,21 @@ final class AnalyzeTables {
             var statistics =
                     isSampled
                             ? sample(
-                                    database,
+                                    transactions,
                                     transaction,
                                     table,
                                     before,
                                     work.env().statementMicros())
                             : statistics(table)
-                                    .with(expressions(database, transaction, table, before, false));
+                                    .with(
+                                            expressions(
+                                                    transactions,
+                                                    transaction,
+                                                    table,
+                                                    before,
+                                                    false));
             editor.put(
-                    database.store().allows(Feature.AUTO_ANALYZE)
+                    transactions.store().allows(Feature.AUTO_ANALYZE)
                             ? statistics.after(
                                     before.statistics(table.oid()), table.storage(), false)
                             : statistics);
@@ -178,7 +187,7 @@ final class AnalyzeTables {
 
     /// Computes statistics from a sample of the committed rows that the transaction sees.
     static TableStatistics sample(
-            Database database,
+            TransactionManager transactions,
             Transaction transaction,
             Relation table,
             CatalogView catalog,
@@ -186,18 +195,18 @@ final class AnalyzeTables {
         var layout = new TableLayout(table, oid -> Objects.requireNonNull(catalog.type(oid)));
         var statistics =
                 RowSampler.statistics(
-                        database.store(), transaction.snapshots().view(), layout, now);
-        return statistics.with(expressions(database, transaction, table, catalog, true));
+                        transactions.store(), transaction.snapshots().view(), layout, now);
+        return statistics.with(expressions(transactions, transaction, table, catalog, true));
     }
 
     private static List<TableStatistics.OfIndex> expressions(
-            Database database,
+            TransactionManager transactions,
             Transaction transaction,
             Relation table,
             CatalogView catalog,
             boolean isSampled) {
-        return database.store().allows(Feature.AUTO_ANALYZE)
-                ? new ExpressionSampler(database.store(), transaction, isSampled)
+        return transactions.store().allows(Feature.AUTO_ANALYZE)
+                ? new ExpressionSampler(transactions.store(), transaction, isSampled)
                         .statistics(table, catalog)
                 : List.of();
     }

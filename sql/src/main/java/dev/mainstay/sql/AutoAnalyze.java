@@ -10,9 +10,9 @@ import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.table.TableLayout;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +27,7 @@ public final class AutoAnalyze {
 
     private static final long EPOCH_MILLIS = 946_684_800_000L;
 
-    private final Database database;
+    private final TransactionManager transactions;
     private final StoredTables tables;
     private final Sessions sessions;
     private final CatalogStore catalogs;
@@ -35,8 +35,12 @@ public final class AutoAnalyze {
     /// When the last round began, by [System#nanoTime].
     private long lastRound = System.nanoTime();
 
-    AutoAnalyze(Database database, StoredTables tables, Sessions sessions, CatalogStore catalogs) {
-        this.database = database;
+    AutoAnalyze(
+            TransactionManager transactions,
+            StoredTables tables,
+            Sessions sessions,
+            CatalogStore catalogs) {
+        this.transactions = transactions;
         this.tables = tables;
         this.sessions = sessions;
         this.catalogs = catalogs;
@@ -54,11 +58,11 @@ public final class AutoAnalyze {
     public void run(BiConsumer<String, SqlException> failures) {
         lastRound = System.nanoTime();
         var databases = sessions.currentCatalog().databases();
-        if (!isOn() || !database.store().allows(Feature.AUTO_ANALYZE)) {
+        if (!isOn() || !transactions.store().allows(Feature.AUTO_ANALYZE)) {
             return;
         }
         tables.countChanges();
-        if (!database.store().isStandby()) {
+        if (!transactions.store().isStandby()) {
             databases.forEach(one -> run(sessions.currentCatalog(one.oid()), failures));
         }
     }
@@ -66,7 +70,7 @@ public final class AutoAnalyze {
     private void run(CatalogView catalog, BiConsumer<String, SqlException> failures) {
         for (var table : catalog.relations()) {
             try {
-                if (!database.store().isStandby() && isDue(table, catalog) && isOn()) {
+                if (!transactions.store().isStandby() && isDue(table, catalog) && isOn()) {
                     analyze(catalog.databaseOid(), table.oid());
                 }
             } catch (SqlException e) {
@@ -108,7 +112,7 @@ public final class AutoAnalyze {
 
     private long countRows(Relation table, long max) {
         long count = 0;
-        try (var view = database.store().open();
+        try (var view = transactions.store().open();
                 var rows =
                         view.records(
                                 TableLayout.prefix(table.storage()),
@@ -123,8 +127,11 @@ public final class AutoAnalyze {
 
     private void analyze(int databaseOid, int oid) {
         var transaction =
-                database.begin(
-                        Isolation.READ_COMMITTED, false, 0, database.newSession(0, databaseOid));
+                transactions.begin(
+                        Isolation.READ_COMMITTED,
+                        false,
+                        0,
+                        transactions.newSession(0, databaseOid));
         try {
             transaction.beginStatement(false);
             var session = new SessionCatalog(catalogs);
@@ -139,14 +146,15 @@ public final class AutoAnalyze {
                                 Objects.requireNonNull(transaction.getCommitted(descriptor))
                                         .revision());
                 long now = (System.currentTimeMillis() - EPOCH_MILLIS) * 1_000;
-                var statistics = AnalyzeTables.sample(database, transaction, table, catalog, now);
-                new CatalogEditor(database, transaction, session, catalog)
+                var statistics =
+                        AnalyzeTables.sample(transactions, transaction, table, catalog, now);
+                new CatalogEditor(transactions, transaction, session, catalog)
                         .put(statistics.after(catalog.statistics(oid), table.storage(), true));
             }
         } catch (RuntimeException | Error e) {
-            database.rollback(transaction);
+            transactions.rollback(transaction);
             throw e;
         }
-        database.commit(transaction);
+        transactions.commit(transaction);
     }
 }

@@ -8,7 +8,7 @@ import dev.mainstay.sql.deparse.SqlQuoting;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.SessionClient;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -32,15 +32,15 @@ public final class IndexUpgrade {
                     "default_transaction_isolation", "read committed",
                     "default_transaction_read_only", "off");
 
-    private final Database database;
+    private final TransactionManager transactions;
     private final Sessions sessions;
     private final SessionClient client;
 
     /// The epoch of the last catalog without outdated indexes.
     private long cleanEpoch = -1;
 
-    public IndexUpgrade(Database database, Sessions sessions, SessionClient client) {
-        this.database = database;
+    public IndexUpgrade(TransactionManager transactions, Sessions sessions, SessionClient client) {
+        this.transactions = transactions;
         this.sessions = sessions;
         this.client = client;
     }
@@ -77,7 +77,7 @@ public final class IndexUpgrade {
                     || e.code().equals("42P01")) {
                 return " still has the old form of keys, and is tried again: " + e.getMessage();
             }
-            CatalogRepair.invalidate(database, new CatalogStore(), index.oid());
+            CatalogRepair.invalidate(transactions, new CatalogStore(), index.oid());
             return " is invalid, and queries do not use it until REINDEX succeeds: "
                     + e.getMessage();
         }

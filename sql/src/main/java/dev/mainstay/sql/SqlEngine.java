@@ -56,8 +56,8 @@ import dev.mainstay.sql.table.RowChangeTexts;
 import dev.mainstay.sql.table.StoredRewrite;
 import dev.mainstay.sql.table.StoredSizes;
 import dev.mainstay.sql.table.StoredTables;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +79,7 @@ public final class SqlEngine implements Engine {
     /// Longer texts are rarely sent twice, and would fill the heap.
     private static final int KEPT_LENGTH_MAX = 10_000;
 
-    private final Database database;
+    private final TransactionManager transactions;
     private final Cluster cluster;
     private final StoredTables tables;
     private final SequenceAllocator sequences;
@@ -90,24 +90,24 @@ public final class SqlEngine implements Engine {
     private final StatementPlanner planner;
     private final PlanCache plans = new PlanCache();
 
-    public SqlEngine(Database database, Cluster cluster) {
-        this.database = database;
+    public SqlEngine(TransactionManager transactions, Cluster cluster) {
+        this.transactions = transactions;
         this.cluster = cluster;
-        this.tables = new StoredTables(database);
+        this.tables = new StoredTables(transactions);
         this.planner = new StatementPlanner(tables);
-        this.sequences = new SequenceAllocator(database);
-        this.changes = new TableChanges(database);
-        this.slots = new SlotStore(database);
+        this.sequences = new SequenceAllocator(transactions);
+        this.changes = new TableChanges(transactions);
+        this.slots = new SlotStore(transactions);
     }
 
     /// Creates the automatic ANALYZE of the node that has these sessions.
     public AutoAnalyze autoAnalyze(Sessions sessions, CatalogStore catalogs) {
-        return new AutoAnalyze(database, tables, sessions, catalogs);
+        return new AutoAnalyze(transactions, tables, sessions, catalogs);
     }
 
     /// See [CatalogRepair].
-    public static List<String> repair(Database database, CatalogStore catalog) {
-        return CatalogRepair.run(database, catalog);
+    public static List<String> repair(TransactionManager transactions, CatalogStore catalog) {
+        return CatalogRepair.run(transactions, catalog);
     }
 
     /// Serves another node's sequence request; see [SequenceAllocator#serve].
@@ -127,7 +127,7 @@ public final class SqlEngine implements Engine {
                 display,
                 new SystemCatalog(env),
                 tables.activity(databaseOid),
-                new StoredSizes(database, tables, env),
+                new StoredSizes(transactions, tables, env),
                 changes.of(env),
                 slots,
                 new RowChangeTexts(env),
@@ -329,7 +329,7 @@ public final class SqlEngine implements Engine {
     public void executeConcurrently(
             StatementSource source, Phases phases, Supplier<StatementContext> work) {
         var first = work.get();
-        if (!database.store().allows(Feature.CONCURRENT_INDEXES)) {
+        if (!transactions.store().allows(Feature.CONCURRENT_INDEXES)) {
             executeDdl(source, first);
             return;
         }
@@ -343,7 +343,8 @@ public final class SqlEngine implements Engine {
 
     private DdlContext ddl(StatementContext work) {
         var rewrite = new StoredRewrite(tables, (query, execution) -> run(query, execution, work));
-        return new DdlContext(database, work.transaction(), work.catalog(), work.env(), rewrite);
+        return new DdlContext(
+                transactions, work.transaction(), work.catalog(), work.env(), rewrite);
     }
 
     @Override
@@ -371,7 +372,7 @@ public final class SqlEngine implements Engine {
     private void runMaintenance(SessionStmt statement, StatementContext work) {
         switch (statement) {
             case SessionStmt.VacuumStmt vacuum ->
-                    new AnalyzeTables(database, work, plan -> rows(plan, work))
+                    new AnalyzeTables(transactions, work, plan -> rows(plan, work))
                             .run(vacuum, table -> relation(table.relation(), work));
             case SessionStmt.ClusterStmt cluster when cluster.relation() != null ->
                     new ReindexAndCluster(work.env(), work.transaction())

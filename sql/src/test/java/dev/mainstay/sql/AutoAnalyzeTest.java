@@ -38,10 +38,10 @@ class AutoAnalyzeTest {
         private final AutoAnalyze analyze;
 
         Node(MemoryReplica replica, int number) {
-            var database = replica.newDatabase();
-            var engine = new SqlEngine(database, new OneNodeCluster());
+            var transactions = replica.newDatabase();
+            var engine = new SqlEngine(transactions, new OneNodeCluster());
             var catalogs = new CatalogStore();
-            sessions = new Sessions(database, catalogs, engine, number, 10);
+            sessions = new Sessions(transactions, catalogs, engine, number, 10);
             session = sessions.open(new Login("postgres", true, "postgres"), client);
             analyze = engine.autoAnalyze(sessions, catalogs);
             client.ask(session, "set ha.route = leader");

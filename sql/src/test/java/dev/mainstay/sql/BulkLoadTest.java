@@ -26,9 +26,9 @@ class BulkLoadTest {
 
     @BeforeEach
     void connect() {
-        var database = replica.newDatabase(32 << 10);
-        var engine = new SqlEngine(database, new OneNodeCluster());
-        sessions = new Sessions(database, new CatalogStore(), engine, 0, 10);
+        var transactions = replica.newDatabase(32 << 10);
+        var engine = new SqlEngine(transactions, new OneNodeCluster());
+        sessions = new Sessions(transactions, new CatalogStore(), engine, 0, 10);
         session = sessions.open(new Login("postgres", true, "postgres"), client);
     }
 

@@ -12,9 +12,9 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -24,10 +24,11 @@ import org.junit.jupiter.api.Test;
 
 /// Catalogs as an earlier build could leave them.
 class CatalogRepairTest {
-    private final Database database = MemoryReplica.database();
+    private final TransactionManager transactions = MemoryReplica.database();
     private final CatalogStore store = new CatalogStore();
     private final Sessions sessions =
-            new Sessions(database, store, new SqlEngine(database, new OneNodeCluster()), 0, 10);
+            new Sessions(
+                    transactions, store, new SqlEngine(transactions, new OneNodeCluster()), 0, 10);
     private final TextClient client = new TextClient();
     private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
 
@@ -47,12 +48,12 @@ class CatalogRepairTest {
     }
 
     private void edit(Consumer<CatalogEditor> change) {
-        var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
+        var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
         transaction.beginStatement(true);
         var catalog = new SessionCatalog(store);
         var before = catalog.snapshot(transaction);
-        change.accept(new CatalogEditor(database, transaction, catalog, before));
-        database.commit(transaction);
+        change.accept(new CatalogEditor(transactions, transaction, catalog, before));
+        transactions.commit(transaction);
     }
 
     @Test
@@ -73,11 +74,11 @@ grant select on v to clerk, public; comment on column t.id is 'key';
 alter default privileges grant select on tables to clerk;
 alter role all set work_mem = '8MB'
 """);
-        long before = database.store().lsn();
+        long before = transactions.store().lsn();
 
         assertThat(made).doesNotContain("!");
-        assertThat(SqlEngine.repair(database, store)).isEmpty();
-        assertThat(database.store().lsn()).isEqualTo(before);
+        assertThat(SqlEngine.repair(transactions, store)).isEmpty();
+        assertThat(transactions.store().lsn()).isEqualTo(before);
     }
 
     @Test
@@ -88,7 +89,7 @@ alter role all set work_mem = '8MB'
         dropAlone(catalog -> catalog.role("clerk"));
         ask("create schema app");
 
-        assertThat(SqlEngine.repair(database, store)).hasSize(2);
+        assertThat(SqlEngine.repair(transactions, store)).hasSize(2);
 
         var schema =
                 ask("select schemaname from pg_tables where tableowner like 'lost_role_%'")
@@ -98,7 +99,7 @@ alter role all set work_mem = '8MB'
         assertThat(ask("insert into " + schema + ".t (v) values ('a') returning id"))
                 .startsWith("1\n");
         assertThat(ask("table " + schema + ".v")).startsWith("a\n");
-        assertThat(SqlEngine.repair(database, store)).isEmpty();
+        assertThat(SqlEngine.repair(transactions, store)).isEmpty();
     }
 
     @Test
@@ -110,12 +111,12 @@ alter role all set work_mem = '8MB'
                         .findFirst()
                         .orElse(null));
 
-        assertThat(SqlEngine.repair(database, store))
+        assertThat(SqlEngine.repair(transactions, store))
                 .singleElement()
                 .asString()
                 .startsWith("relation \"t\" refers to");
         assertThat(ask("drop table t")).isEqualTo("DROP TABLE\n");
-        assertThat(SqlEngine.repair(database, store)).isEmpty();
+        assertThat(SqlEngine.repair(transactions, store)).isEmpty();
     }
 
     @Test

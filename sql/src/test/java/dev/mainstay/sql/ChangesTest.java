@@ -7,8 +7,8 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 /// `ha.changes` as a client sees it.
 class ChangesTest {
 
-    private final Database database = MemoryReplica.database();
+    private final TransactionManager transactions = MemoryReplica.database();
     private final Sessions sessions =
             new Sessions(
-                    database,
+                    transactions,
                     new CatalogStore(),
-                    new SqlEngine(database, new OneNodeCluster()),
+                    new SqlEngine(transactions, new OneNodeCluster()),
                     0,
                     10);
     private final TextClient client = new TextClient();

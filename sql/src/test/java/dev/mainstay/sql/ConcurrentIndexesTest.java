@@ -47,9 +47,9 @@ class ConcurrentIndexesTest {
     private final List<Session> open = new ArrayList<>();
 
     private static Sessions node(MemoryReplica replica, int number) {
-        var database = replica.newDatabase();
-        var engine = new SqlEngine(database, new OneNodeCluster());
-        return new Sessions(database, new CatalogStore(), engine, number, 10);
+        var transactions = replica.newDatabase();
+        var engine = new SqlEngine(transactions, new OneNodeCluster());
+        return new Sessions(transactions, new CatalogStore(), engine, number, 10);
     }
 
     private Client connect(int node) {

@@ -123,11 +123,11 @@ class ConstraintsUnderFaultsTest {
             int node) { // As after a failure, a new leader does not wait for the locks of the
         // other node.
         replica.setSilent();
-        var database = replica.newDatabase();
+        var transactions = replica.newDatabase();
         return new Sessions(
-                database,
+                transactions,
                 new CatalogStore(),
-                new SqlEngine(database, new OneNodeCluster()),
+                new SqlEngine(transactions, new OneNodeCluster()),
                 node,
                 10);
     }

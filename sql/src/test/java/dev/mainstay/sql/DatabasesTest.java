@@ -8,9 +8,9 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Test;
 class DatabasesTest {
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final Database database = replica.newDatabase();
-    private final SqlEngine engine = new SqlEngine(database, new OneNodeCluster());
+    private final TransactionManager transactions = replica.newDatabase();
+    private final SqlEngine engine = new SqlEngine(transactions, new OneNodeCluster());
     private final CatalogStore catalogs = new CatalogStore();
-    private final Sessions sessions = new Sessions(database, catalogs, engine, 0, 10);
+    private final Sessions sessions = new Sessions(transactions, catalogs, engine, 0, 10);
 
     /// A second node, whose sessions the first does not see, like a member that does not answer.
-    private final Sessions silent = new Sessions(database, new CatalogStore(), engine, 1, 10);
+    private final Sessions silent = new Sessions(transactions, new CatalogStore(), engine, 1, 10);
 
     private final TextClient client = new TextClient();
     private final List<Session> open = new ArrayList<>();
@@ -70,7 +70,7 @@ class DatabasesTest {
     }
 
     private long storedKeys(char first) {
-        try (var view = database.store().open();
+        try (var view = transactions.store().open();
                 var keys =
                         view.records(
                                 new byte[] {(byte) first},
@@ -138,7 +138,7 @@ class DatabasesTest {
         assertThat(ask(a, "table v")).isEqualTo("5|");
         leave(a);
         ask(postgres, "drop database a");
-        while (database.deleteGarbage()) {}
+        while (transactions.deleteGarbage()) {}
 
         assertThat(ask(b, "table v")).isEqualTo("51|160000");
         assertThat(ask(b, "select sum(a) from heap")).isEqualTo("6");
@@ -209,7 +209,7 @@ class DatabasesTest {
         ask(missed, "revoke all on schema public from public");
 
         ask(postgres, "drop database a");
-        while (database.deleteGarbage()) {}
+        while (transactions.deleteGarbage()) {}
 
         assertThat(storedKeys('c') + storedKeys('t')).isZero();
         ask(postgres, "create database a");

@@ -7,9 +7,9 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -20,17 +20,17 @@ import org.junit.jupiter.api.Test;
 class IndexUpgradeTest {
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final Database database = replica.newDatabase();
+    private final TransactionManager transactions = replica.newDatabase();
     private final Sessions sessions =
             new Sessions(
-                    database,
+                    transactions,
                     new CatalogStore(),
-                    new SqlEngine(database, new OneNodeCluster()),
+                    new SqlEngine(transactions, new OneNodeCluster()),
                     0,
                     10);
     private final TextClient client = new TextClient();
     private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
-    private final IndexUpgrade upgrade = new IndexUpgrade(database, sessions, new TextClient());
+    private final IndexUpgrade upgrade = new IndexUpgrade(transactions, sessions, new TextClient());
 
     @AfterEach
     void close() {

@@ -7,8 +7,8 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.util.ArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,12 +20,12 @@ class LargeCommitTest {
     private static final String SUMMARY = "select count(*), min(v), max(v) from t";
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final Database database = replica.newDatabase();
+    private final TransactionManager transactions = replica.newDatabase();
     private final Sessions sessions =
             new Sessions(
-                    database,
+                    transactions,
                     new CatalogStore(),
-                    new SqlEngine(database, new OneNodeCluster()),
+                    new SqlEngine(transactions, new OneNodeCluster()),
                     0,
                     10);
     private final TextClient client = new TextClient();

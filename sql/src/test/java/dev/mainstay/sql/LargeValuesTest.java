@@ -8,9 +8,9 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -29,12 +29,12 @@ class LargeValuesTest {
     private static final int CHUNK_BYTES = 256;
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final Database database = replica.newDatabase();
+    private final TransactionManager transactions = replica.newDatabase();
     private final Sessions sessions =
             new Sessions(
-                    database,
+                    transactions,
                     new CatalogStore(),
-                    new SqlEngine(database, new OneNodeCluster()),
+                    new SqlEngine(transactions, new OneNodeCluster()),
                     0,
                     10);
     private final TextClient client = new TextClient();
@@ -67,7 +67,7 @@ class LargeValuesTest {
 
     /// Returns the keys of the stored chunks, after the leader has deleted its garbage.
     private List<String> chunks() {
-        while (database.deleteGarbage()) {}
+        while (transactions.deleteGarbage()) {}
         var keys = new ArrayList<String>();
         try (var view = replica.open();
                 var chunks = view.records(LargeValue.prefix(0), LargeValue.prefix(-1), false)) {
@@ -80,10 +80,10 @@ class LargeValuesTest {
 
     /// Makes every later read of the stored large values fail.
     private void destroyChunks() {
-        var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
+        var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
         transaction.beginStatement(false);
         transaction.deleteRange(LargeValue.prefix(0), LargeValue.prefix(-1));
-        database.commit(transaction);
+        transactions.commit(transaction);
         assertThat(chunks()).isEmpty();
     }
 

@@ -5,8 +5,8 @@ import dev.mainstay.sql.script.Server;
 import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
 
 /// The whole engine over a store in memory, for scripts to run on.
 public final class MemoryServer implements Server {
@@ -19,9 +19,9 @@ public final class MemoryServer implements Server {
         this(MemoryReplica.database());
     }
 
-    public MemoryServer(Database database) {
-        var engine = new SqlEngine(database, new OneNodeCluster());
-        sessions = new Sessions(database, new CatalogStore(), engine, 0, MAX_SESSIONS);
+    public MemoryServer(TransactionManager transactions) {
+        var engine = new SqlEngine(transactions, new OneNodeCluster());
+        sessions = new Sessions(transactions, new CatalogStore(), engine, 0, MAX_SESSIONS);
     }
 
     @Override

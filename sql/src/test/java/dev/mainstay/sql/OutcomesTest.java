@@ -9,8 +9,8 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,12 +25,12 @@ class OutcomesTest {
             "begin; set local ha.idempotency_key = 'k'; insert into payment values (1)";
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final Database database = replica.newDatabase();
+    private final TransactionManager transactions = replica.newDatabase();
     private final Sessions sessions =
             new Sessions(
-                    database,
+                    transactions,
                     new CatalogStore(),
-                    new SqlEngine(database, new OneNodeCluster()),
+                    new SqlEngine(transactions, new OneNodeCluster()),
                     0,
                     2);
     private final TextClient client = new TextClient();
@@ -115,13 +115,13 @@ class OutcomesTest {
         assertThat(pay()).isEqualTo("1");
 
         replica.forgetOutcomesBefore(beforeCommit);
-        database.deleteGarbage();
+        transactions.deleteGarbage();
 
         assertThat(ask("select ha.outcome('k')")).isEqualTo("committed");
         assertThat(pay()).isEqualTo("1");
 
         replica.forgetOutcomesBefore(passTime());
-        database.deleteGarbage();
+        transactions.deleteGarbage();
 
         try (var view = replica.open();
                 var counters = view.records(new byte[] {'c', 'I'}, new byte[] {'c', 'J'}, false)) {

@@ -34,12 +34,12 @@ class RowLimitTest {
     private final Session session;
 
     RowLimitTest() {
-        var database = MemoryReplica.database();
+        var transactions = MemoryReplica.database();
         sessions =
                 new Sessions(
-                        database,
+                        transactions,
                         new CatalogStore(),
-                        new SqlEngine(database, new OneNodeCluster()),
+                        new SqlEngine(transactions, new OneNodeCluster()),
                         0,
                         1);
         session = sessions.open(new Login("postgres", true, "postgres"), client);

@@ -9,8 +9,8 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
 /// The rights of sessions beside each other; those of a single one are in `scripts/access/`.
 class SignedOnTest {
 
-    private final Database database = MemoryReplica.database();
+    private final TransactionManager transactions = MemoryReplica.database();
     private final Sessions sessions =
             new Sessions(
-                    database,
+                    transactions,
                     new CatalogStore(),
-                    new SqlEngine(database, new OneNodeCluster()),
+                    new SqlEngine(transactions, new OneNodeCluster()),
                     0,
                     10);
     private final TextClient client = new TextClient();

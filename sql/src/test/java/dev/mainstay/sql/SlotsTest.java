@@ -8,8 +8,8 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 /// their errors.
 class SlotsTest {
 
-    private final Database database = MemoryReplica.database();
-    private final SlotStore slots = new SlotStore(database);
+    private final TransactionManager transactions = MemoryReplica.database();
+    private final SlotStore slots = new SlotStore(transactions);
     private final Sessions sessions =
             new Sessions(
-                    database,
+                    transactions,
                     new CatalogStore(),
-                    new SqlEngine(database, new OneNodeCluster()),
+                    new SqlEngine(transactions, new OneNodeCluster()),
                     0,
                     1);
     private final TextClient client = new TextClient();

@@ -7,8 +7,8 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,8 +48,8 @@ class StrictReadsTest {
 
     private final MemoryReplica here = new MemoryReplica();
     private final MemoryReplica there = new MemoryReplica(here);
-    private final Database database = here.newDatabase();
-    private final Sessions sessionsHere = sessions(here, database);
+    private final TransactionManager transactions = here.newDatabase();
+    private final Sessions sessionsHere = sessions(here, transactions);
     private final Sessions sessionsThere = sessions(there, there.newDatabase());
     private final TextClient client = new TextClient();
     private final Session session =
@@ -120,10 +120,10 @@ class StrictReadsTest {
                         "! 42501"));
     }
 
-    private static Sessions sessions(MemoryReplica replica, Database database) {
-        var engine = new SqlEngine(database, new OneNodeCluster());
+    private static Sessions sessions(MemoryReplica replica, TransactionManager transactions) {
+        var engine = new SqlEngine(transactions, new OneNodeCluster());
         replica.setCounting(engine::serveSequenceRequest);
-        return new Sessions(database, new CatalogStore(), engine, 0, 2);
+        return new Sessions(transactions, new CatalogStore(), engine, 0, 2);
     }
 
     @BeforeEach
@@ -183,7 +183,7 @@ class StrictReadsTest {
     @Test
     void aPlainInsert_outlivesASwitchoverAndLaterDdl() {
         ask("begin; insert into plain values (1)");
-        database.leaderSnapshots().prove();
+        transactions.leaderSnapshots().prove();
         here.setStandby(true);
         there.setStandby(false);
         changeThere("create table fresh ()");

@@ -30,9 +30,9 @@ import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.spill.TempFile;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Recency;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.io.IOException;
 import java.time.Duration;
@@ -72,7 +72,7 @@ public final class SqlServer implements AutoCloseable {
     private final LeaderLink link;
     private final FormatGate formats;
     private final AsyncCommitTracker asyncCommits;
-    private final Database database;
+    private final TransactionManager transactions;
     private final NodeCluster cluster;
     private final EventLog eventLog;
     private final DigestCheck digestCheck;
@@ -99,7 +99,7 @@ public final class SqlServer implements AutoCloseable {
             LeaderLink link,
             FormatGate formats,
             AsyncCommitTracker asyncCommits,
-            Database database,
+            TransactionManager transactions,
             NodeCluster cluster,
             EventLog eventLog,
             DigestCheck digestCheck,
@@ -113,7 +113,7 @@ public final class SqlServer implements AutoCloseable {
         this.leaderWait = leaderWait;
         this.formats = formats;
         this.asyncCommits = asyncCommits;
-        this.database = database;
+        this.transactions = transactions;
         this.cluster = cluster;
         this.eventLog = eventLog;
         this.digestCheck = digestCheck;
@@ -121,7 +121,7 @@ public final class SqlServer implements AutoCloseable {
         this.autoAnalyze = new AutoAnalyzeWorker(autoAnalyze);
         this.port = port;
         this.rules = rules;
-        indexUpgrade = new IndexUpgrade(database, sessions, new DiscardingClient());
+        indexUpgrade = new IndexUpgrade(transactions, sessions, new DiscardingClient());
     }
 
     /// What SQL needs from the rest of the node, besides the gateway.
@@ -160,7 +160,7 @@ public final class SqlServer implements AutoCloseable {
         var store = new GatewayStore(gateway, formats, dependencies.link, asyncCommits, timeout);
         TempFile.useDirectory(
                 identity.directory().resolve("temp"), config.raft().diskReserveBytes());
-        var database = new Database(store);
+        var transactions = new TransactionManager(store);
         var eventLog = new EventLog(gateway, dependencies.silentMillis, dependencies.offer);
         var digestCheck = new DigestCheck(gateway, dependencies.renew);
         var log =
@@ -169,15 +169,15 @@ public final class SqlServer implements AutoCloseable {
         cluster.setHbaRules(() -> HbaFileRules.of(rules));
         cluster.setNodeSettings(config.asPostgresSettings());
         cluster.setJoinOptions(() -> ConfiguredTls.joinOptions(config));
-        var engine = new SqlEngine(database, cluster);
+        var engine = new SqlEngine(transactions, cluster);
         int number = CancelForwarder.number(identity.member());
         var catalogs = new CatalogStore(identity.member().name());
-        var sessions = new Sessions(database, catalogs, engine, number, SESSIONS_MAX);
+        var sessions = new Sessions(transactions, catalogs, engine, number, SESSIONS_MAX);
         var answers =
                 cluster.requestHandler(
                         store.replay(), dependencies.isCopying, sessions::serveRequest);
         dependencies.remoteSessions.open(
-                service(gateway, dependencies, store, database, engine, answers));
+                service(gateway, dependencies, store, transactions, engine, answers));
         cluster.setTransport((member, question) ->
                 member.id().equals(identity.member())
                         ? answers.apply(question)
@@ -192,7 +192,7 @@ public final class SqlServer implements AutoCloseable {
                 dependencies.link,
                 formats,
                 asyncCommits,
-                database,
+                transactions,
                 cluster,
                 eventLog,
                 digestCheck,
@@ -213,21 +213,21 @@ public final class SqlServer implements AutoCloseable {
             Gateway gateway,
             Dependencies dependencies,
             GatewayStore store,
-            Database database,
+            TransactionManager transactions,
             SqlEngine engine,
             UnaryOperator<byte[]> answers) {
         return new RemoteSessionService.Service(
-                database.locks(),
+                transactions.locks(),
                 engine::serveSequenceRequest,
                 dependencies.commitAwaited,
                 () -> gateway.store().position().revision(),
                 store::progress,
                 answers,
                 () -> store.open(Recency.STRICT),
-                database::exported,
+                transactions::exported,
                 term -> {
                     store.awaitTerm(term);
-                    database.lockOwners().reclaimAll();
+                    transactions.lockOwners().reclaimAll();
                 });
     }
 
@@ -258,7 +258,7 @@ public final class SqlServer implements AutoCloseable {
         link.followLeader();
         port.renewLocks();
         port.checkClients(System.nanoTime());
-        long now = database.store().term();
+        long now = transactions.store().term();
         if (now != term) {
             term = now;
             port.announceRole();
@@ -288,9 +288,9 @@ public final class SqlServer implements AutoCloseable {
         cluster.samplePosition();
         digestCheck.runUpkeep();
         asyncCommits.runUpkeep();
-        database.store().runUpkeep();
+        transactions.store().runUpkeep();
         superviseSessions();
-        if (database.store().isStandby() || !formats.allows(Feature.SQL)) {
+        if (transactions.store().isStandby() || !formats.allows(Feature.SQL)) {
             return;
         }
         try {
@@ -307,9 +307,10 @@ public final class SqlServer implements AutoCloseable {
     private void superviseSessions() {
         try {
             // First, because the later steps may fail.
-            database.store().replay().resumeIfForced();
+            transactions.store().replay().resumeIfForced();
             long delay = cluster.isReplica() ? sessions.setting("recovery_min_apply_delay") : 0;
-            database.store()
+            transactions
+                    .store()
                     .replay()
                     .delay(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(delay));
             sessions.runWatchdog();
@@ -325,7 +326,7 @@ public final class SqlServer implements AutoCloseable {
     /// Repairs the catalog once, as soon as no member runs an old build that can damage it.
     private void repairCatalog() {
         if (!isCatalogChecked && formats.allows(Feature.FENCED_LOCKS)) {
-            SqlEngine.repair(database, new CatalogStore()).forEach(LOG::warn);
+            SqlEngine.repair(transactions, new CatalogStore()).forEach(LOG::warn);
             isCatalogChecked = true;
         }
     }
@@ -353,7 +354,7 @@ public final class SqlServer implements AutoCloseable {
     private void limitSlots() {
         long bytes = sessions.setting("max_slot_wal_keep_size") << 20;
         long millis = TimeUnit.SECONDS.toMillis(sessions.setting("idle_replication_slot_timeout"));
-        for (var name : new SlotStore(database).limit(bytes, millis)) {
+        for (var name : new SlotStore(transactions).limit(bytes, millis)) {
             LOG.warn(
                     "the replication slot {} is lost: it was too far behind, or idle for too long",
                     name);
@@ -363,7 +364,7 @@ public final class SqlServer implements AutoCloseable {
     private void deleteDroppedData() {
         long begun = System.nanoTime();
         long piece = begun;
-        while (database.deleteGarbage()) {
+        while (transactions.deleteGarbage()) {
             long now = System.nanoTime();
             if (now - begun > CLEANUP_NANOS_MAX) {
                 return;
@@ -399,9 +400,9 @@ public final class SqlServer implements AutoCloseable {
 
     /// See [dev.mainstay.sql.txn.LeaderLocks#prepareSwitchover].
     public Runnable holdBack() {
-        var release = database.locks().prepareSwitchover(HOLD_BACK);
+        var release = transactions.locks().prepareSwitchover(HOLD_BACK);
         try {
-            database.leaderSnapshots().prove();
+            transactions.leaderSnapshots().prove();
         } catch (SqlException e) {
             LOG.debug("no majority has confirmed the leader before its switchover", e);
         }

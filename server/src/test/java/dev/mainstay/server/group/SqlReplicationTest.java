@@ -27,7 +27,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.StandbyNames;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.LockWait;
@@ -37,6 +36,7 @@ import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.SessionAsyncCommits;
 import dev.mainstay.sql.txn.SessionAsyncCommits.Author;
 import dev.mainstay.sql.txn.SyncStandbyRule;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.CommandCodec;
@@ -111,7 +111,7 @@ class SqlReplicationTest {
         member.remoteSessions()
                 .open(
                         new RemoteSessionService.Service(
-                                new Database(store).locks(),
+                                new TransactionManager(store).locks(),
                                 question -> question,
                                 () -> {},
                                 () -> member.store().position().revision(),
@@ -227,10 +227,10 @@ class SqlReplicationTest {
     void aMemberThatDeviates_refusesQueriesAndConnections_untilItIsWell() throws Exception {
         var wrong = members.followersOf(members.awaitLeader()).getFirst();
         var store = replica(wrong, Client.PATIENCE);
-        var database = new Database(store);
-        var engine = new SqlEngine(database, cluster(wrong));
+        var transactions = new TransactionManager(store);
+        var engine = new SqlEngine(transactions, cluster(wrong));
         var catalog = new CatalogStore(wrong.id().name());
-        try (var sessions = new Sessions(database, catalog, engine, 0, 10);
+        try (var sessions = new Sessions(transactions, catalog, engine, 0, 10);
                 var port = PgPort.open("127.0.0.1", 0, sessions, (_, _, _) -> {});
                 var session = connect(port);
                 var statement = session.createStatement()) {
@@ -328,17 +328,17 @@ class SqlReplicationTest {
     /// @param acknowledged receives the ids of the commits that returned before a majority had them
     private static void commitAsync(
             GatewayStore store, SessionAsyncCommits session, int first, List<Long> acknowledged) {
-        var database = new Database(store);
+        var transactions = new TransactionManager(store);
         long term = store.term();
         for (int number = first; number < first + 3 && store.term() == term; number++) {
-            var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
+            var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
             try {
                 transaction.beginStatement(false);
                 transaction.lock(row(number), RowLockMode.UPDATE, LockWait.BLOCK);
                 transaction.readSet().expectAbsent(row(number));
                 transaction.put(row(number), new byte[] {1});
                 long id = transaction.id();
-                database.commit(transaction, session, new Author("postgres", "postgres", 1), 0);
+                transactions.commit(transaction, session, new Author("postgres", "postgres", 1), 0);
                 if (session.isInFlight()) {
                     acknowledged.add(id);
                 }

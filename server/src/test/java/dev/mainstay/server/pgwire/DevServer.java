@@ -36,11 +36,12 @@ public final class DevServer {
     }
 
     private static Sessions sessions(MemoryReplica replica, int limit, List<String> followers) {
-        var database = replica.newDatabase();
+        var transactions = replica.newDatabase();
         var made = new CompletableFuture<Sessions>();
-        var engine = new SqlEngine(database, new OneNodeCluster(replica, followers, made::join));
+        var engine =
+                new SqlEngine(transactions, new OneNodeCluster(replica, followers, made::join));
         replica.setCounting(engine::serveSequenceRequest);
-        made.complete(new Sessions(database, new CatalogStore("n1"), engine, 0, limit));
+        made.complete(new Sessions(transactions, new CatalogStore("n1"), engine, 0, limit));
         return made.join();
     }
 

@@ -1,10 +1,10 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ public final class CatalogEditor {
 
     private static final byte[] NOTHING = {};
 
-    private final Database database;
+    private final TransactionManager transactions;
     private final Transaction transaction;
     private final SessionCatalog session;
     private final CatalogSnapshot before;
@@ -32,11 +32,11 @@ public final class CatalogEditor {
 
     /// @param before the catalog as the statement found it, with its search path
     public CatalogEditor(
-            Database database,
+            TransactionManager transactions,
             Transaction transaction,
             SessionCatalog session,
             CatalogSnapshot before) {
-        this.database = database;
+        this.transactions = transactions;
         this.transaction = transaction;
         this.session = session;
         this.before = before;
@@ -65,7 +65,8 @@ public final class CatalogEditor {
 
     /// Allocates an unused oid.
     public int newOid() {
-        return (int) (CatalogKeys.FIRST_OID - 1 + database.allocate(CatalogKeys.OIDS.bytes(), 1));
+        return (int)
+                (CatalogKeys.FIRST_OID - 1 + transactions.allocate(CatalogKeys.OIDS.bytes(), 1));
     }
 
     /// Returns the catalog as the statement found it.
@@ -80,7 +81,7 @@ public final class CatalogEditor {
 
     /// Like [#newestCommitted()], for any database.
     public CatalogSnapshot newestCommitted(int databaseOid) {
-        return session.newest(database, databaseOid, Recency.STRICT);
+        return session.newest(transactions, databaseOid, Recency.STRICT);
     }
 
     private byte[] stored(Key key) {
@@ -135,7 +136,7 @@ public final class CatalogEditor {
     /// Stores an object, new or changed.
     public void put(CatalogObject object) {
         var key = object.key();
-        var value = CatalogCodec.encode(object, database::require);
+        var value = CatalogCodec.encode(object, transactions::require);
         claim(object, RowLockMode.NO_KEY_UPDATE);
         updateNames(view.object(key), object);
         write(key, value, object);
@@ -180,7 +181,7 @@ public final class CatalogEditor {
             if (!object.equals(BuiltInObjects.all().get(key))) {
                 transaction.put(
                         CatalogKeys.stored(databaseOid, key).bytes(),
-                        CatalogCodec.encode(object, database::require));
+                        CatalogCodec.encode(object, transactions::require));
                 for (var name : NameKeys.of(object)) {
                     transaction.put(CatalogKeys.stored(databaseOid, name).bytes(), NOTHING);
                 }

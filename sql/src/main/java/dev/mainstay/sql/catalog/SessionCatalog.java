@@ -1,10 +1,10 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -79,7 +79,7 @@ public final class SessionCatalog {
 
     /// Like [#snapshot], but under REPEATABLE READ and SERIALIZABLE returns the newest catalog that
     /// this node has: see [NewestCatalog].
-    public CatalogSnapshot current(Transaction transaction, Database database) {
+    public CatalogSnapshot current(Transaction transaction, TransactionManager transactions) {
         var seen = snapshot(transaction);
         if (transaction.isolation() == Isolation.READ_COMMITTED) {
             return seen;
@@ -89,7 +89,7 @@ public final class SessionCatalog {
             return seen;
         }
         var committed = committed(transaction);
-        var newest = newest(database, transaction.databaseOid(), transaction.recency());
+        var newest = newest(transactions, transaction.databaseOid(), transaction.recency());
         if (newest.epoch() <= committed.epoch()) {
             return seen;
         }
@@ -111,14 +111,16 @@ public final class SessionCatalog {
     }
 
     /// Returns the newest committed catalog of a database that this node has.
-    public CatalogSnapshot newest(Database database, int oid, Recency recency) {
-        var reader = database.begin(Isolation.READ_COMMITTED, true, 0, database.newSession(0, oid));
+    public CatalogSnapshot newest(TransactionManager transactions, int oid, Recency recency) {
+        var reader =
+                transactions.begin(
+                        Isolation.READ_COMMITTED, true, 0, transactions.newSession(0, oid));
         try {
             reader.setRecency(recency);
             reader.beginStatement(false);
             return ofReader(reader);
         } finally {
-            database.rollback(reader);
+            transactions.rollback(reader);
         }
     }
 

@@ -76,7 +76,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         }
         // LSNs are unsigned in SQL, and no real LSN reaches the sign bit.
         done = after < 0 ? Long.MAX_VALUE : after;
-        try (var view = tables.database.store().open()) {
+        try (var view = tables.transactions.store().open()) {
             wanted = new TableFilter(env, catalogAtBegin(view), request.tables());
         }
     }
@@ -151,7 +151,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
             // The end of the initial snapshot is a transaction boundary.
             return isWhole;
         }
-        try (var view = tables.database.store().open()) {
+        try (var view = tables.transactions.store().open()) {
             checkKept(view);
             room = PIECE_BYTES;
             ChangeSet last = null;
@@ -234,11 +234,11 @@ final class ChangeReader implements Iterator<@Nullable Object> {
     private void await() {
         var reader = Thread.currentThread();
         Feed.Listener listener = _ -> LockSupport.unpark(reader);
-        var feed = tables.database.store().feed();
+        var feed = tables.transactions.store().feed();
         feed.subscribe(listener);
         try {
             long left = deadline - System.nanoTime();
-            while (left > 0 && tables.database.store().lsn() <= done) {
+            while (left > 0 && tables.transactions.store().lsn() <= done) {
                 LockSupport.parkNanos(Math.min(left, POLL_NANOS));
                 env.checkCancelled();
                 left = deadline - System.nanoTime();

@@ -2,8 +2,8 @@ package dev.mainstay.sql.change;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.function.Predicate;
@@ -14,12 +14,12 @@ final class RevisionLsns {
 
     private RevisionLsns() {}
 
-    static long lsnOf(Database database, long revision) {
+    static long lsnOf(TransactionManager transactions, long revision) {
         var what = "revision " + revision;
         if (revision < 1) {
             throw absent(what);
         }
-        try (var view = reaching(database, what, now -> now.revision() >= revision)) {
+        try (var view = reaching(transactions, what, now -> now.revision() >= revision)) {
             if (revision < view.historyFloor()) {
                 throw gone(what);
             }
@@ -27,10 +27,10 @@ final class RevisionLsns {
         }
     }
 
-    static long revisionOf(Database database, long lsn) {
+    static long revisionOf(TransactionManager transactions, long lsn) {
         var what = "position " + ChangeReader.shown(lsn);
         try (var view =
-                reaching(database, what, now -> Long.compareUnsigned(now.lsn(), lsn) >= 0)) {
+                reaching(transactions, what, now -> Long.compareUnsigned(now.lsn(), lsn) >= 0)) {
             if (lsn < view.history().begin()) {
                 throw gone(what);
             }
@@ -40,12 +40,13 @@ final class RevisionLsns {
 
     /// Opens a view that has reached a position. Catches up first if necessary, since the caller
     /// may have learned the position from another node.
-    private static ReadView reaching(Database database, String what, Predicate<Position> isEnough) {
-        var view = database.store().open();
+    private static ReadView reaching(
+            TransactionManager transactions, String what, Predicate<Position> isEnough) {
+        var view = transactions.store().open();
         if (!isEnough.test(view.position())) {
             view.close();
-            catchUp(database);
-            view = database.store().open();
+            catchUp(transactions);
+            view = transactions.store().open();
         }
         if (!isEnough.test(view.position())) {
             view.close();
@@ -54,12 +55,12 @@ final class RevisionLsns {
         return view;
     }
 
-    private static void catchUp(Database database) {
-        var strict = database.begin(Isolation.READ_COMMITTED, true, 0);
+    private static void catchUp(TransactionManager transactions) {
+        var strict = transactions.begin(Isolation.READ_COMMITTED, true, 0);
         try {
             strict.beginStatement(true);
         } finally {
-            database.rollback(strict);
+            transactions.rollback(strict);
         }
     }
 

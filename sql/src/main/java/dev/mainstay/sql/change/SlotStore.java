@@ -3,11 +3,11 @@ package dev.mainstay.sql.change;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.ReplicationSlots;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -20,15 +20,15 @@ public final class SlotStore implements ReplicationSlots {
     /// The lock timeout. The lock is only held for the duration of one commit.
     private static final long LOCK_MILLIS = 10_000;
 
-    private final Database database;
+    private final TransactionManager transactions;
 
-    public SlotStore(Database database) {
-        this.database = database;
+    public SlotStore(TransactionManager transactions) {
+        this.transactions = transactions;
     }
 
     @Override
     public List<SlotStatus> all() {
-        try (var view = database.store().open()) {
+        try (var view = transactions.store().open()) {
             return StoredSlot.all(view).stream().map(slot -> show(slot, view)).toList();
         }
     }
@@ -141,7 +141,7 @@ public final class SlotStore implements ReplicationSlots {
     /// @param bytes the greatest lag; negative for no limit
     /// @param idleMillis the longest idle time; 0 for no limit
     public List<String> limit(long bytes, long idleMillis) {
-        try (var view = database.store().open()) {
+        try (var view = transactions.store().open()) {
             if (beyond(view, bytes, idleMillis).isEmpty()) {
                 return List.of();
             }
@@ -169,20 +169,20 @@ public final class SlotStore implements ReplicationSlots {
     /// Runs a change in a transaction of its own, on the newest state and serialized with other
     /// slot changes.
     private <T> T change(BiFunction<Transaction, ReadView, T> work) {
-        var transaction = database.begin(Isolation.READ_COMMITTED, false, LOCK_MILLIS);
+        var transaction = transactions.begin(Isolation.READ_COMMITTED, false, LOCK_MILLIS);
         T answer;
         try {
             transaction.beginStatement(true);
             transaction.lock(StoredSlot.FROM, RowLockMode.UPDATE, LockWait.BLOCK);
             transaction.readSet().expectUnchanged(StoredSlot.FROM, StoredSlot.TO);
-            try (var view = database.store().open()) {
+            try (var view = transactions.store().open()) {
                 answer = work.apply(transaction, view);
             }
         } catch (RuntimeException e) {
-            database.rollback(transaction);
+            transactions.rollback(transaction);
             throw e;
         }
-        database.commit(transaction);
+        transactions.commit(transaction);
         return answer;
     }
 }

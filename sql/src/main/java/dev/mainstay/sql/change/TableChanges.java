@@ -4,7 +4,7 @@ import dev.mainstay.sql.catalog.CatalogHistory;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.ChangeHistory;
 import dev.mainstay.sql.table.TableLayouts;
-import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class TableChanges {
 
-    final Database database;
+    final TransactionManager transactions;
     final CatalogHistory catalogs = new CatalogHistory();
     final TableLayouts layouts = new TableLayouts();
 
-    public TableChanges(Database database) {
-        this.database = database;
+    public TableChanges(TransactionManager transactions) {
+        this.transactions = transactions;
     }
 
     /// Returns the service for one session.
@@ -25,12 +25,12 @@ public final class TableChanges {
         return new ChangeHistory() {
             @Override
             public long lsnOf(long revision) {
-                return RevisionLsns.lsnOf(database, revision);
+                return RevisionLsns.lsnOf(transactions, revision);
             }
 
             @Override
             public long revisionOf(long lsn) {
-                return RevisionLsns.revisionOf(database, lsn);
+                return RevisionLsns.revisionOf(transactions, lsn);
             }
 
             @Override

@@ -15,10 +15,10 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -49,14 +49,14 @@ public final class CatalogRepair {
 
     /// Repairs the catalog in a transaction of its own, on the leader. Returns a sentence for each
     /// finding.
-    public static List<String> run(Database database, CatalogStore store) {
-        return run(database, store, repair -> repair.catalog.objects().forEach(repair::check));
+    public static List<String> run(TransactionManager transactions, CatalogStore store) {
+        return run(transactions, store, repair -> repair.catalog.objects().forEach(repair::check));
     }
 
     /// Marks an index invalid whose keys are outdated and cannot be rebuilt, so that queries do not
     /// use it.
-    public static void invalidate(Database database, CatalogStore store, int index) {
-        var _ = run(database, store, repair -> repair.invalidate(index));
+    public static void invalidate(TransactionManager transactions, CatalogStore store, int index) {
+        var _ = run(transactions, store, repair -> repair.invalidate(index));
     }
 
     private void invalidate(int oid) {
@@ -75,10 +75,10 @@ public final class CatalogRepair {
     }
 
     private static List<String> run(
-            Database database, CatalogStore store, Consumer<CatalogRepair> work) {
+            TransactionManager transactions, CatalogStore store, Consumer<CatalogRepair> work) {
         var session = new SessionCatalog(store);
         while (true) {
-            var transaction = database.begin(Isolation.READ_COMMITTED, false, 1_000);
+            var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 1_000);
             CatalogRepair repair;
             try {
                 transaction.beginStatement(false);
@@ -86,16 +86,16 @@ public final class CatalogRepair {
                 repair =
                         new CatalogRepair(
                                 transaction,
-                                new CatalogEditor(database, transaction, session, before));
+                                new CatalogEditor(transactions, transaction, session, before));
                 work.accept(repair);
             } catch (RuntimeException e) {
-                database.rollback(transaction);
+                transactions.rollback(transaction);
                 if (e instanceof CatalogChangedException) {
                     continue;
                 }
                 throw e;
             }
-            database.commit(transaction);
+            transactions.commit(transaction);
             return repair.report;
         }
     }

@@ -33,7 +33,7 @@ final class DatabaseCopy {
     /// Copies the newest state. The statement's own snapshot may be older than the commits of the
     /// sessions that it has waited for.
     static void run(DdlStatement ddl, int template, int target) {
-        var transactions = ddl.context.database();
+        var transactions = ddl.context.transactions();
         var reader =
                 transactions.begin(
                         Isolation.READ_COMMITTED, true, 0, transactions.newSession(0, template));

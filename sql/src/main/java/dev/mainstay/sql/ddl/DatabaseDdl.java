@@ -40,7 +40,7 @@ final class DatabaseDdl {
         ddl.permissions().checkCreatesDatabases("create database");
         ddl.permissions().checkMember(owner);
         var template = template(Objects.requireNonNullElse(options.text("template"), "template1"));
-        ddl.context.database().require(Feature.DATABASES);
+        ddl.context.transactions().require(Feature.DATABASES);
         var database =
                 options.applyTo(
                         new PgDatabase(
@@ -151,7 +151,7 @@ final class DatabaseDdl {
             throw new SqlException(
                     SqlState.OBJECT_IN_USE, "cannot drop the currently open database");
         }
-        ddl.context.database().require(Feature.DATABASES);
+        ddl.context.transactions().require(Feature.DATABASES);
         checkUnused(database, "database", !statement.options().isEmpty());
         // A session may have connected since, or run on a member that did not answer. The lock on
         // the database stops its DDL, and the locks on the tables stop its writes.

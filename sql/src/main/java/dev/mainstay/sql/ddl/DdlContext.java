@@ -3,13 +3,13 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.table.TableRewrite;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
 
 /// The inputs of a DDL statement. The transaction has already begun the statement; notices go to
 /// [Env#sendNotice].
 public record DdlContext(
-        Database database,
+        TransactionManager transactions,
         Transaction transaction,
         SessionCatalog catalog,
         Env env,

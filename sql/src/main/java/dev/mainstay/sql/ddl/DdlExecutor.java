@@ -56,10 +56,11 @@ public final class DdlExecutor {
             var path = context.env().catalog();
             var before =
                     context.catalog()
-                            .current(transaction, context.database())
+                            .current(transaction, context.transactions())
                             .withSearchPath(path.searchPath(), path.creationNamespace());
             var editor =
-                    new CatalogEditor(context.database(), transaction, context.catalog(), before);
+                    new CatalogEditor(
+                            context.transactions(), transaction, context.catalog(), before);
             var ddl = new DdlStatement(context, editor);
             ddl.failedRebuilds.putAll(failedRebuilds);
             try {

@@ -118,7 +118,7 @@ final class DdlStatement {
     }
 
     boolean allows(Feature feature) {
-        return context.database().store().allows(feature);
+        return context.transactions().store().allows(feature);
     }
 
     Backend backend() {

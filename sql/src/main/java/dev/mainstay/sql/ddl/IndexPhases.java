@@ -155,9 +155,10 @@ final class IndexPhases {
                             index.storage = ddl.newOid();
                             index.isReady = true;
                         });
-        var database = ddl.context.database();
-        var snapshot = database.exported(database.exportSnapshot(ddl.context.transaction()));
-        validation = new IndexValidation(database, Objects.requireNonNull(snapshot));
+        var transactions = ddl.context.transactions();
+        var snapshot =
+                transactions.exported(transactions.exportSnapshot(ddl.context.transaction()));
+        validation = new IndexValidation(transactions, Objects.requireNonNull(snapshot));
         var index = Objects.requireNonNull(changed.index(empty.oid()));
         ddl.fill(changed, index, Objects.requireNonNull(command));
         validation.noteBuilt();

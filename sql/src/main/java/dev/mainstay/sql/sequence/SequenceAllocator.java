@@ -3,19 +3,19 @@ package dev.mainstay.sql.sequence;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.sequence.SequenceRequest.Answer;
 import dev.mainstay.sql.sequence.SequenceRequest.Kind;
-import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.LockOwner;
 
 /// Allocates sequence values for the sessions of a node. The leader does it for all nodes, so that
 /// values come in order and `setval` takes effect everywhere at once. Thread-safe.
 public final class SequenceAllocator {
 
-    private final Database database;
+    private final TransactionManager transactions;
     private final SequenceStore store;
 
-    public SequenceAllocator(Database database) {
-        this.database = database;
-        this.store = new SequenceStore(database);
+    public SequenceAllocator(TransactionManager transactions) {
+        this.transactions = transactions;
+        this.store = new SequenceStore(transactions);
     }
 
     long next(Relation relation) {
@@ -38,11 +38,11 @@ public final class SequenceAllocator {
 
     private Answer ask(SequenceRequest question) {
         while (true) {
-            if (database.store().term() != 0) {
+            if (transactions.store().term() != 0) {
                 return execute(question);
             }
             try {
-                return Answer.decode(database.sendSequenceRequest(question.encode()));
+                return Answer.decode(transactions.sendSequenceRequest(question.encode()));
             } catch (LockOwner.LostException _) {
                 // Retries. A value that was allocated and never arrived leaves a gap.
             }
@@ -51,7 +51,7 @@ public final class SequenceAllocator {
 
     /// Serves another node's request. Throws [LockOwner.LostException] if this node does not lead.
     public byte[] serve(byte[] question) {
-        if (database.store().term() == 0) {
+        if (transactions.store().term() == 0) {
             throw new LockOwner.LostException();
         }
         return execute(SequenceRequest.decode(question)).encode();

@@ -4,10 +4,10 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.table.TableLayout;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +26,7 @@ final class SequenceStore {
     private static final int BLOCK_MAX = 4_096;
     private static final long BUSY_NANOS = 100_000_000;
 
-    private final Database database;
+    private final TransactionManager transactions;
 
     /// By storage number.
     private final Map<Integer, Block> blocks = new ConcurrentHashMap<>();
@@ -51,15 +51,15 @@ final class SequenceStore {
         private long stamp;
     }
 
-    SequenceStore(Database database) {
-        this.database = database;
+    SequenceStore(TransactionManager transactions) {
+        this.transactions = transactions;
     }
 
     long next(SequenceDefinition target) {
         var sequence = target.definition();
         var block = blocks.computeIfAbsent(target.storage(), _ -> new Block());
         synchronized (block) {
-            long term = database.store().term();
+            long term = transactions.store().term();
             if (block.left == 0 || block.term != term || !sequence.equals(block.definition)) {
                 block.term = term;
                 reserve(target, block);
@@ -136,7 +136,7 @@ final class SequenceStore {
     /// Moves the stored position, in a transaction of its own.
     private void write(SequenceDefinition target, Block block, Function<Position, Position> move) {
         while (true) {
-            var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
+            var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
             boolean isOver = false;
             try {
                 transaction.beginStatement(false);
@@ -151,7 +151,7 @@ final class SequenceStore {
                 }
                 transaction.put(key, encode(next, stamp));
                 isOver = true;
-                database.commit(transaction);
+                transactions.commit(transaction);
                 block.stamp = stamp;
                 return;
             } catch (SqlException e) {
@@ -161,7 +161,7 @@ final class SequenceStore {
                 }
             } finally {
                 if (!isOver) {
-                    database.rollback(transaction);
+                    transactions.rollback(transaction);
                 }
             }
         }
@@ -224,13 +224,13 @@ final class SequenceStore {
     /// Returns the position that `SELECT … FROM` the sequence shows.
     Position position(SequenceDefinition target) {
         var block = blocks.computeIfAbsent(target.storage(), _ -> new Block());
-        var transaction = database.begin(Isolation.READ_COMMITTED, true, 0);
+        var transaction = transactions.begin(Isolation.READ_COMMITTED, true, 0);
         try {
             synchronized (block) {
                 return position(target, block, transaction.getNewest(key(target)));
             }
         } finally {
-            database.rollback(transaction);
+            transactions.rollback(transaction);
         }
     }
 

@@ -88,7 +88,7 @@ final class CommitWait {
             warn("canceling wait for synchronous replication due to user request");
         } finally {
             context.cancellation.end();
-            context.node.database().store().recordStandbyWait(System.nanoTime() - begin);
+            context.node.transactions().store().recordStandbyWait(System.nanoTime() - begin);
         }
     }
 
@@ -98,7 +98,7 @@ final class CommitWait {
         context.cancellation.checkReason();
         context.node.currentCatalog();
         return context.node
-                .database()
+                .transactions()
                 .store()
                 .awaitStandbys(copies, () -> System.nanoTime() - end < 0);
     }

@@ -43,7 +43,7 @@ final class LockView {
     }
 
     List<Map<String, @Nullable Object>> rows() {
-        var owners = sessions.database().lockOwners();
+        var owners = sessions.transactions().lockOwners();
         var locks = new ArrayList<>(owners.list());
         if (reader != null) {
             locks.addAll(owners.listRemote(pid -> Sessions.nodeOf(pid) != sessions.node()));

@@ -112,11 +112,11 @@ final class SessionContext {
         this.client = client;
         this.state = new SessionState(this);
         this.settings = new SessionSettings(state);
-        this.role = new SessionRole(node.database(), settings);
+        this.role = new SessionRole(node.transactions(), settings);
 
-        this.sessionLocks = node.database().newSession(processId, databaseOid);
+        this.sessionLocks = node.transactions().newSession(processId, databaseOid);
         this.locks = new HeldAdvisoryLocks(this, sessionLocks);
-        this.block = new TransactionBlock(node.database(), settings, role, sessionLocks, locks);
+        this.block = new TransactionBlock(node.transactions(), settings, role, sessionLocks, locks);
         this.cancellation = new Cancellation(this::wake);
         this.catalog = new SessionCatalog(node.catalog());
         this.env = new SessionEnv(this);
@@ -186,7 +186,7 @@ final class SessionContext {
                 && transaction != null
                 && !TRANSIENT.contains(error.code().substring(0, 2))) {
             try {
-                node.database().leaderSnapshots().checkError(transaction);
+                node.transactions().leaderSnapshots().checkError(transaction);
             } catch (SqlException e) {
                 return e;
             }
@@ -315,7 +315,7 @@ final class SessionContext {
     void expire(long untilMicros) {
         statement++;
         if (portals.expire(untilMicros)) {
-            node.database().expireSnapshots(transaction());
+            node.transactions().expireSnapshots(transaction());
         }
     }
 

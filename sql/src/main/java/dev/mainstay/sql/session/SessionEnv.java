@@ -74,7 +74,7 @@ final class SessionEnv implements Env {
             if (transaction == null) {
                 throw new IllegalStateException("no statement has begun");
             }
-            known = path.apply(context.catalog.current(transaction, context.node.database()));
+            known = path.apply(context.catalog.current(transaction, context.node.transactions()));
             view = known;
         }
         return known;

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.setting.SessionSettings;
-import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.TransactionManager;
 
 /// Decides whether a session acts as on a primary or as on a standby, from the role of its node,
 /// `ha.route` and `ha.on_demote`. Thread-safe.
@@ -11,7 +11,7 @@ import dev.mainstay.sql.txn.Database;
 /// keep their connections too and expect to learn the node's role, so the session is in recovery.
 final class SessionRole {
 
-    private final Database database;
+    private final TransactionManager transactions;
     private final SessionSettings settings;
 
     /// Whether the node has led at some time during this session. Volatile: set by the thread that
@@ -22,17 +22,17 @@ final class SessionRole {
     /// another thread than that method.
     private volatile boolean didLead;
 
-    SessionRole(Database database, SessionSettings settings) {
-        this.database = database;
+    SessionRole(TransactionManager transactions, SessionSettings settings) {
+        this.transactions = transactions;
         this.settings = settings;
-        didLead = !database.store().isStandby();
+        didLead = !transactions.store().isStandby();
         hasLed = didLead;
     }
 
     /// The value for `pg_is_in_recovery()` and the replication views. A session with `ha.route =
     /// leader` sees a primary on every node.
     boolean isInRecovery() {
-        if (database.store().isStandby()) {
+        if (transactions.store().isStandby()) {
             return !settings.get("ha.route").equals("leader");
         }
         hasLed = true;

@@ -71,7 +71,7 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public boolean allowsSeveralDatabases() {
-        return context.node.database().store().allows(Feature.DATABASES);
+        return context.node.transactions().store().allows(Feature.DATABASES);
     }
 
     @Override
@@ -200,7 +200,7 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public Cluster.@Nullable Position heldAt() {
-        var at = context.node.database().store().replay().position();
+        var at = context.node.transactions().store().replay().position();
         return at == null
                 ? null
                 : new Cluster.Position(at.lsn(), at.term(), at.micros() - EPOCH_MICROS);
@@ -208,12 +208,12 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public boolean isReplayPaused() {
-        return context.node.database().store().replay().isPaused();
+        return context.node.transactions().store().replay().isPaused();
     }
 
     @Override
     public void pauseReplay(boolean isPaused) {
-        var replay = context.node.database().store().replay();
+        var replay = context.node.transactions().store().replay();
         if (isPaused) {
             replay.pause();
         } else {
@@ -233,7 +233,7 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public @Nullable String transactionStatus(long id) {
-        var status = context.node.database().status(id);
+        var status = context.node.transactions().status(id);
         return status == null ? null : status.label();
     }
 
@@ -406,7 +406,7 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public @Nullable String outcome(String key) {
-        var status = context.node.database().outcome(context.sessionLocks.scoped(key));
+        var status = context.node.transactions().outcome(context.sessionLocks.scoped(key));
         return status == null ? null : status.label();
     }
 

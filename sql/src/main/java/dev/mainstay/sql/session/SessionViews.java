@@ -62,7 +62,7 @@ final class SessionViews implements ServerRows {
                     List.of(
                             Map.of(
                                     "wal_bytes",
-                                    Numeric.of(context.node.database().store().lsn()),
+                                    Numeric.of(context.node.transactions().store().lsn()),
                                     RESET,
                                     started()));
             case "pg_stat_database" ->

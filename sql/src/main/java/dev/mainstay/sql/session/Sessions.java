@@ -8,9 +8,9 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Backends;
 import dev.mainstay.sql.setting.SettingRules;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Recency;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class Sessions implements Backends, AutoCloseable {
     /// A process id has the node's number above these bits.
     private static final int SEQUENCE_BITS = 20;
 
-    private final Database database;
+    private final TransactionManager transactions;
     private final Engine engine;
     private final CatalogStore catalog;
     private final int node;
@@ -52,9 +52,14 @@ public final class Sessions implements Backends, AutoCloseable {
 
     /// @param node the node's number in the cluster, 0 to 2047
     /// @param limit the most sessions that may be open
-    public Sessions(Database database, CatalogStore catalog, Engine engine, int node, int limit) {
-        this.database = database;
-        this.broadcast = new NotificationBroadcast(database.store().feed());
+    public Sessions(
+            TransactionManager transactions,
+            CatalogStore catalog,
+            Engine engine,
+            int node,
+            int limit) {
+        this.transactions = transactions;
+        this.broadcast = new NotificationBroadcast(transactions.store().feed());
         this.engine = engine;
         this.catalog = catalog;
         this.node = node;
@@ -85,7 +90,7 @@ public final class Sessions implements Backends, AutoCloseable {
         int role = login.role() != 0 ? login.role() : roleOf(login.user(), now);
         int oid = now.requireDatabase(login.database()).oid();
         if (oid != BuiltInObjects.FIRST_DATABASE && login.address() != null) {
-            database.require(Feature.DATABASES);
+            transactions.require(Feature.DATABASES);
         }
         while (true) {
             int number = sequence.incrementAndGet() & ((1 << SEQUENCE_BITS) - 1);
@@ -128,7 +133,7 @@ public final class Sessions implements Backends, AutoCloseable {
     /// Waits briefly before a login for roles and passwords that were just changed on another node.
     /// A node without a leader uses what it has, as a PostgreSQL standby does.
     public void tryCatchUp() {
-        database.store().tryCatchUp();
+        transactions.store().tryCatchUp();
     }
 
     /// Returns this node's newest catalog of the first database, which also has the roles and the
@@ -139,11 +144,11 @@ public final class Sessions implements Backends, AutoCloseable {
 
     /// Returns this node's newest catalog of a database, outside of any session.
     public CatalogSnapshot currentCatalog(int databaseOid) {
-        return new SessionCatalog(catalog).newest(database, databaseOid, Recency.STRICT);
+        return new SessionCatalog(catalog).newest(transactions, databaseOid, Recency.STRICT);
     }
 
-    Database database() {
-        return database;
+    TransactionManager transactions() {
+        return transactions;
     }
 
     Engine engine() {
@@ -165,14 +170,14 @@ public final class Sessions implements Backends, AutoCloseable {
     /// Reclaims locks from a new leader, and terminates sessions that cannot get their advisory
     /// locks back, as if their server had died. Must be called often.
     public void renewLocks() {
-        database.lockOwners().followLeader();
+        transactions.lockOwners().followLeader();
         open.values().forEach(Session::checkLocks);
     }
 
     /// Applies `ha.on_demote` to all sessions. Called by one thread when this node has begun or
     /// ceased to lead.
     public void followRole() {
-        boolean leads = !database.store().isStandby();
+        boolean leads = !transactions.store().isStandby();
         open.values().forEach(session -> session.followRole(leads));
     }
 
@@ -182,7 +187,7 @@ public final class Sessions implements Backends, AutoCloseable {
         var present = List.copyOf(open.values());
         if (!present.isEmpty()) {
             var now = currentCatalog();
-            written.add(System.nanoTime(), database.store().lsn());
+            written.add(System.nanoTime(), transactions.store().lsn());
             present.forEach(session -> session.runWatchdog(now));
             forgetDroppedDatabases();
         }
@@ -259,7 +264,7 @@ public final class Sessions implements Backends, AutoCloseable {
         // leader.
         return session != null && !session.isWaitingForLock()
                 ? List.of()
-                : database.lockOwners().blockers(processId);
+                : transactions.lockOwners().blockers(processId);
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.SessionSettings;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.IdempotentAttempt;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.ReadProof;
@@ -11,6 +10,7 @@ import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.SessionAsyncCommits;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ final class TransactionBlock {
     /// level.
     record Modes(String isolation, boolean isReadOnly, boolean isDeferrable) {}
 
-    private final Database database;
+    private final TransactionManager transactions;
     private final SessionSettings settings;
     private final SessionRole role;
 
@@ -83,7 +83,7 @@ final class TransactionBlock {
     private boolean isLsnPending;
 
     TransactionBlock(
-            Database database,
+            TransactionManager transactions,
             SessionSettings settings,
             SessionRole role,
             SessionLocks session,
@@ -91,7 +91,7 @@ final class TransactionBlock {
         this.role = role;
         this.session = session;
         this.advisory = advisory;
-        this.database = database;
+        this.transactions = transactions;
         this.settings = settings;
         readMode = new ReadMode(settings);
     }
@@ -173,7 +173,8 @@ final class TransactionBlock {
         var recency = readMode.recency(isLocal);
         current.setRecency(recency);
         // A session that chose to read without the leader does not ask it for locks either.
-        boolean hasLeader = recency.mode() == Recency.Mode.STRICT || !database.store().isStandby();
+        boolean hasLeader =
+                recency.mode() == Recency.Mode.STRICT || !transactions.store().isStandby();
         current.tables().setLocksReads(!isLocal && !isStandby() && hasLeader);
         if (!hasSnapshot) {
             current.tables().deferSnapshot();
@@ -181,7 +182,7 @@ final class TransactionBlock {
         boolean isKept = level() != Isolation.READ_COMMITTED;
         boolean mayAssume =
                 proof == ReadProof.AT_COMMIT && !isKept && recency.mode() == Recency.Mode.STRICT;
-        if (!mayAssume || !database.leaderSnapshots().beginStatement(current)) {
+        if (!mayAssume || !transactions.leaderSnapshots().beginStatement(current)) {
             current.beginStatement(isKept || proof != ReadProof.NONE);
         }
 
@@ -192,7 +193,7 @@ final class TransactionBlock {
     long committedLsn() {
         if (isLsnPending) {
             async.await(() -> {});
-            committedLsn = database.store().lsn();
+            committedLsn = transactions.store().lsn();
             isLsnPending = false;
         }
         return committedLsn;
@@ -224,7 +225,7 @@ final class TransactionBlock {
             // A read-only transaction may write temporary tables; checkWritable guards the others.
             boolean isReadOnly = modes.isReadOnly() && level() == Isolation.SERIALIZABLE;
             lockTimeoutMillis = settings.limits().lockTimeoutMillis();
-            current = database.begin(level(), isReadOnly, lockTimeoutMillis, session);
+            current = transactions.begin(level(), isReadOnly, lockTimeoutMillis, session);
             transaction = current;
         }
         return current;
@@ -289,7 +290,7 @@ final class TransactionBlock {
         }
         // The transaction may have begun just to read the catalog.
         restart();
-        if (!database.importSnapshot(transaction(), name)) {
+        if (!transactions.importSnapshot(transaction(), name)) {
             throw new SqlException(
                     SqlState.INVALID_PARAMETER_VALUE,
                     "invalid snapshot identifier: \"" + name + "\"");
@@ -301,7 +302,7 @@ final class TransactionBlock {
         if (!savepoints.isEmpty()) {
             throw active("cannot export a snapshot from a subtransaction");
         }
-        return database.exportSnapshot(transaction());
+        return transactions.exportSnapshot(transaction());
     }
 
     void setDeferrable(boolean isDeferrable) {
@@ -329,7 +330,7 @@ final class TransactionBlock {
         if (current != null && !isUsed && savepoints.isEmpty()) {
             transaction = null;
             hasSnapshot = false;
-            database.rollback(current);
+            transactions.rollback(current);
         }
     }
 
@@ -407,7 +408,7 @@ final class TransactionBlock {
     /// Sets the transaction's idempotency key, and returns whether that key was committed before.
     /// Outside a block the key is ignored, since it would cover only the SET.
     boolean setIdempotencyKey(String key) {
-        attempt = key.isEmpty() || !isOpen() ? null : database.attempt(session.scoped(key));
+        attempt = key.isEmpty() || !isOpen() ? null : transactions.attempt(session.scoped(key));
         return attempt != null && attempt.isCommitted();
     }
 
@@ -426,7 +427,7 @@ final class TransactionBlock {
         try {
             if (current != null) {
                 commit(current, asyncAuthor);
-                committedLsn = database.store().lsn();
+                committedLsn = transactions.store().lsn();
                 isLsnPending = async.isInFlight();
             }
             settings.commit();
@@ -441,24 +442,24 @@ final class TransactionBlock {
     private void commit(Transaction current, SessionAsyncCommits.@Nullable Author asyncAuthor) {
         long timeout = settings.limits().commitTimeoutMillis();
         if (attempt() == null && (asyncAuthor != null || async.isUsed())) {
-            database.commit(current, async, asyncAuthor, timeout);
+            transactions.commit(current, async, asyncAuthor, timeout);
             return;
         }
         try {
             async.await(current::checkCancelled);
             async.checkNothingLost();
         } catch (RuntimeException | Error e) {
-            database.rollback(current);
+            transactions.rollback(current);
             throw e;
         }
-        database.commit(current, attempt(), timeout);
+        transactions.commit(current, attempt(), timeout);
     }
 
     void rollback() {
         var current = transaction;
         try {
             if (current != null) {
-                database.rollback(current);
+                transactions.rollback(current);
             }
         } finally {
             if (state != State.IDLE) {
@@ -488,7 +489,7 @@ final class TransactionBlock {
         var current = transaction;
         if (current != null && savepoints.isEmpty()) {
             transaction = null;
-            database.rollback(current);
+            transactions.rollback(current);
         } else if (current != null) {
             current.unlockSince(savepoints.getLast().mark());
         }

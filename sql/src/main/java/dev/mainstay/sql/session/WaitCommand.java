@@ -140,7 +140,7 @@ final class WaitCommand {
     private long reached(Options options) {
         boolean isForQueries = options.mode.isEmpty() || options.mode.equals("standby_replay");
         var held = isForQueries && context.state.isStandby() ? context.state.heldAt() : null;
-        return held == null ? context.node.database().store().lsn() : held.lsn();
+        return held == null ? context.node.transactions().store().lsn() : held.lsn();
     }
 
     private static String notInRecovery(Options options) {

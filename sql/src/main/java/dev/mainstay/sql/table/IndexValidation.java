@@ -4,9 +4,9 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.service.Progress;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteCursor;
@@ -37,7 +37,7 @@ public final class IndexValidation implements AutoCloseable {
     private record Repair(
             byte[] key, byte @Nullable [] value, boolean isUnique, byte[] row, long revision) {}
 
-    private final Database database;
+    private final TransactionManager transactions;
     private final ReadView built;
     private final List<Repair> batch = new ArrayList<>();
 
@@ -55,14 +55,14 @@ public final class IndexValidation implements AutoCloseable {
     private int limit = BATCH;
 
     /// @param built the snapshot of the build, which this object closes
-    public IndexValidation(Database database, ReadView built) {
-        this.database = database;
+    public IndexValidation(TransactionManager transactions, ReadView built) {
+        this.transactions = transactions;
         this.built = built;
     }
 
     /// Records that all entries of the build are written, and that its commit comes next.
     public void noteBuilt() {
-        try (var now = database.store().open()) {
+        try (var now = transactions.store().open()) {
             builtRevision = now.position().revision();
         }
     }
@@ -76,7 +76,7 @@ public final class IndexValidation implements AutoCloseable {
     public void repairSome(TableRewrite.Context context, Relation table, Relation.Index index) {
         var env = context.env();
         var memory = StatementMemory.of(String.valueOf(env.setting("work_mem")));
-        var tables = new StoredTables(database);
+        var tables = new StoredTables(transactions);
         var descriptor = context.transaction().descriptorKey(table.oid());
         try (var execution =
                 new Execution(
@@ -153,7 +153,7 @@ public final class IndexValidation implements AutoCloseable {
     /// The scans of the rows in both snapshots, and then of the entries in the second one.
     private final class Scans {
 
-        private final ReadView now = database.store().open();
+        private final ReadView now = transactions.store().open();
         private final int storage;
         private final ByteCursor oldRows;
         private final ByteCursor newRows;

@@ -2,7 +2,7 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.row.KeyBuilder;
-import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.util.Map;
@@ -18,13 +18,13 @@ public final class RowNumbers {
     private static final long FEW = 1_024;
     private static final long BLOCK_MAX = 1 << 20;
 
-    private final Database database;
+    private final TransactionManager transactions;
 
     /// By the oid of the database.
     final Map<Integer, TableCounts> counts = new ConcurrentHashMap<>();
 
-    public RowNumbers(Database database) {
-        this.database = database;
+    public RowNumbers(TransactionManager transactions) {
+        this.transactions = transactions;
     }
 
     TableCounts counts(int databaseOid) {
@@ -58,7 +58,7 @@ public final class RowNumbers {
     }
 
     private long allocate(int storage, long count) {
-        return database.allocate(counter(storage), count);
+        return transactions.allocate(counter(storage), count);
     }
 
     static byte[] counter(int storage) {

@@ -6,8 +6,8 @@ import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.service.TableActivity.Event;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.service.TableSizes;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.util.stream.Stream;
 
@@ -27,13 +27,13 @@ public final class StoredSizes implements TableSizes {
     /// The count and size of the first rows of a key range.
     private record Sample(long rows, long bytes, boolean isWhole) {}
 
-    private final Database database;
+    private final TransactionManager transactions;
     private final StoredTables tables;
     private final Env env;
 
-    public StoredSizes(Database database, StoredTables tables, Env env) {
+    public StoredSizes(TransactionManager transactions, StoredTables tables, Env env) {
         this.tables = tables;
-        this.database = database;
+        this.transactions = transactions;
         this.env = env;
     }
 
@@ -62,7 +62,7 @@ public final class StoredSizes implements TableSizes {
     @Override
     public long roughBytes(Relation table) {
         var prefix = TableLayout.prefix(table.storage());
-        return database.store().sizeOf(prefix, IndexKeys.endOfPrefix(prefix));
+        return transactions.store().sizeOf(prefix, IndexKeys.endOfPrefix(prefix));
     }
 
     @Override
@@ -71,7 +71,7 @@ public final class StoredSizes implements TableSizes {
     }
 
     private int pages(byte[] prefix) {
-        long bytes = database.store().sizeOf(prefix, IndexKeys.endOfPrefix(prefix));
+        long bytes = transactions.store().sizeOf(prefix, IndexKeys.endOfPrefix(prefix));
         if (bytes == 0) {
             // The estimate overlooks small ranges.
             bytes = sample(prefix).bytes;
@@ -100,7 +100,7 @@ public final class StoredSizes implements TableSizes {
 
     @Override
     public long modifiedRows(Relation table) {
-        if (!database.store().allows(Feature.AUTO_ANALYZE)) {
+        if (!transactions.store().allows(Feature.AUTO_ANALYZE)) {
             return Stream.of(Kind.INSERTED, Kind.UPDATED, Kind.DELETED)
                     .mapToLong(kind ->
                             env.engine().activity().countSince(table.oid(), kind, Event.ANALYZE))
@@ -115,7 +115,7 @@ public final class StoredSizes implements TableSizes {
     private Sample sample(byte[] prefix) {
         long rows = 0;
         long bytes = 0;
-        try (var view = database.store().open();
+        try (var view = transactions.store().open();
                 var cursor = view.records(prefix, IndexKeys.endOfPrefix(prefix), false)) {
             while (rows <= SAMPLE_ROWS && bytes < SAMPLE_BYTES && cursor.next()) {
                 rows++;

@@ -15,8 +15,8 @@ import dev.mainstay.sql.plan.tree.TidLookup;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.service.TableActivity.Kind;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +29,9 @@ public final class StoredTables implements TableAccess {
     private final RowNumbers numbers;
     final ModifiedRowCounts modified;
 
-    public StoredTables(Database database) {
-        numbers = new RowNumbers(database);
-        modified = new ModifiedRowCounts(database.store());
+    public StoredTables(TransactionManager transactions) {
+        numbers = new RowNumbers(transactions);
+        modified = new ModifiedRowCounts(transactions.store());
     }
 
     @Override

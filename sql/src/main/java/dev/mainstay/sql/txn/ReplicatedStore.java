@@ -106,7 +106,7 @@ public interface ReplicatedStore {
     /// Asks the leader which sessions block a session. Empty if no leader responds.
     List<Integer> remoteBlockers(int session);
 
-    /// See [Database#sendSequenceRequest].
+    /// See [TransactionManager#sendSequenceRequest].
     byte[] sendSequenceRequest(byte[] question);
 
     /// Waits until the standbys that the rule names have everything committed here so far. Returns

@@ -1,8 +1,8 @@
 /// Transactions over the replicated store. Start at [Transaction], then read [TransactionCommit]
 /// and [LeaderLocks].
 ///
-/// - Entry points: [Database] begins and commits transactions; [ReplicatedStore] is what the server
-///   or a test provides underneath; [Feature] gates new formats.
+/// - Entry points: [TransactionManager] begins and commits transactions; [ReplicatedStore] is what
+///   the server or a test provides underneath; [Feature] gates new formats.
 /// - Reading: [TransactionSnapshots], [StatementSnapshot], [MergedCursor], [KeyCursor],
 ///   [StoredRow], [NewestRows], [Isolation], [Recency], [ReadProof], [LeaderSnapshots],
 ///   [ExportedSnapshots], [SharedView], [ReplayControl], [SnapshotTooOld].

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class SessionCatalogTest {
 
-    private final Database database = MemoryReplica.database();
+    private final TransactionManager transactions = MemoryReplica.database();
     private final CatalogStore store = new CatalogStore();
 
     /// A session with its transaction.
@@ -22,7 +22,7 @@ class SessionCatalogTest {
         Transaction transaction = begin();
 
         private Transaction begin() {
-            var begun = database.begin(Isolation.READ_COMMITTED, false, 0);
+            var begun = transactions.begin(Isolation.READ_COMMITTED, false, 0);
             begun.beginStatement(true);
             return begun;
         }
@@ -33,20 +33,20 @@ class SessionCatalogTest {
         }
 
         void create(String schema) {
-            var editor = new CatalogEditor(database, transaction, catalog, statement());
+            var editor = new CatalogEditor(transactions, transaction, catalog, statement());
             editor.put(new Namespace(editor.newOid(), schema, 10));
             assertThat(editor.view().namespace(schema)).isNotNull();
             transaction.nextCommand();
         }
 
         void drop(String schema) {
-            var editor = new CatalogEditor(database, transaction, catalog, statement());
+            var editor = new CatalogEditor(transactions, transaction, catalog, statement());
             editor.drop(Objects.requireNonNull(editor.view().namespace(schema)));
             transaction.nextCommand();
         }
 
         void commit() {
-            database.commit(transaction);
+            transactions.commit(transaction);
             transaction = begin();
         }
     }
@@ -102,7 +102,9 @@ class SessionCatalogTest {
     @Test
     void sameName_isGivenOnce() {
         one.create("app");
-        var late = new CatalogEditor(database, other.transaction, other.catalog, other.statement());
+        var late =
+                new CatalogEditor(
+                        transactions, other.transaction, other.catalog, other.statement());
         one.commit();
 
         assertThatThrownBy(() -> late.put(new Namespace(late.newOid(), "app", 10)))

@@ -5,13 +5,14 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.service.SessionServices;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
 
 /// An environment for tests below the session: it has the engine's services over an empty database.
 public interface SessionlessEnv extends Env {
 
-    SqlEngine ENGINE = new SqlEngine(new Database(new MemoryReplica()), new OneNodeCluster());
+    SqlEngine ENGINE =
+            new SqlEngine(new TransactionManager(new MemoryReplica()), new OneNodeCluster());
 
     @Override
     default EngineServices engine() {

@@ -29,8 +29,8 @@ class LeaderLocksTest {
 
     private final MemoryReplica first = new MemoryReplica();
     private final MemoryReplica second = new MemoryReplica(first).standby();
-    private final Database leader = first.newDatabase();
-    private final Database follower = second.newDatabase();
+    private final TransactionManager leader = first.newDatabase();
+    private final TransactionManager follower = second.newDatabase();
 
     @BeforeEach
     void createTable() {
@@ -39,22 +39,22 @@ class LeaderLocksTest {
         leader.commit(transaction);
     }
 
-    private static Transaction begin(Database database) {
-        var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
+    private static Transaction begin(TransactionManager transactions) {
+        var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
         transaction.beginStatement(true);
         return transaction;
     }
 
     /// One that has written a row, as the engine does it.
-    private static Transaction writer(Database database) {
-        var transaction = begin(database);
+    private static Transaction writer(TransactionManager transactions) {
+        var transaction = begin(transactions);
         assertThat(transaction.tables().lockForWriting(7)).isTrue();
         transaction.put(ROW, new byte[] {1});
         return transaction;
     }
 
-    private static void assertFails(Database database, Transaction transaction) {
-        assertThatThrownBy(() -> database.commit(transaction))
+    private static void assertFails(TransactionManager transactions, Transaction transaction) {
+        assertThatThrownBy(() -> transactions.commit(transaction))
                 .isInstanceOfSatisfying(
                         SqlException.class,
                         e -> assertThat(e.state()).isEqualTo(SqlState.T_R_SERIALIZATION_FAILURE));
@@ -66,10 +66,10 @@ class LeaderLocksTest {
         changeLeader();
     }
 
-    private static boolean isFree(Database database, byte[] row) {
-        var transaction = begin(database);
+    private static boolean isFree(TransactionManager transactions, byte[] row) {
+        var transaction = begin(transactions);
         boolean isFree = transaction.lock(row, RowLockMode.UPDATE, LockWait.NEVER);
-        database.rollback(transaction);
+        transactions.rollback(transaction);
         return isFree;
     }
 

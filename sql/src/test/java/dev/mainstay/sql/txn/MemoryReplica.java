@@ -81,7 +81,7 @@ public final class MemoryReplica implements ReplicatedStore {
     /// Volatile: set by tests.
     private volatile Runnable afterPart = () -> {};
 
-    private @Nullable Database database;
+    private @Nullable TransactionManager transactions;
     private @Nullable IntFunction<LockOwner> way;
     private final ReplayControl replay = new ReplayControl(this::open, () -> term() != 0);
     private UnaryOperator<byte[]> counting = question -> question;
@@ -106,20 +106,20 @@ public final class MemoryReplica implements ReplicatedStore {
     }
 
     /// A new database, with locks, over a new replica.
-    public static Database database() {
+    public static TransactionManager database() {
         return new MemoryReplica().newDatabase();
     }
 
     /// The database of this node; only one.
-    public Database newDatabase() {
+    public TransactionManager newDatabase() {
         return newDatabase(Long.getLong("spill", Transaction.HEAP_BYTES));
     }
 
     /// @param heapLimit the bytes at which transactions spill. `-Dspill=1` makes all tests spill at
     ///   every write
-    public Database newDatabase(long heapLimit) {
-        database = new Database(this, heapLimit);
-        return database;
+    public TransactionManager newDatabase(long heapLimit) {
+        transactions = new TransactionManager(this, heapLimit);
+        return transactions;
     }
 
     /// Sets the group's format as this node sees it, as during an upgrade.
@@ -174,8 +174,8 @@ public final class MemoryReplica implements ReplicatedStore {
     @Override
     public void awaitReclaims(long number) {
         for (var node : nodes) {
-            if (node.database != null && !node.isSilent && !node.equals(this)) {
-                node.database.lockOwners().reclaimAll();
+            if (node.transactions != null && !node.isSilent && !node.equals(this)) {
+                node.transactions.lockOwners().reclaimAll();
             }
         }
     }
@@ -191,7 +191,7 @@ public final class MemoryReplica implements ReplicatedStore {
     }
 
     private LeaderLocks locks() {
-        return Objects.requireNonNull(database).locks();
+        return Objects.requireNonNull(transactions).locks();
     }
 
     @Override

@@ -25,11 +25,11 @@ class SpilledLocksTest {
 
     private final MemoryReplica first = new MemoryReplica();
     private final MemoryReplica second = new MemoryReplica(first).standby();
-    private final Database leader = first.newDatabase(HEAP_LIMIT);
-    private final Database follower = second.newDatabase(HEAP_LIMIT);
+    private final TransactionManager leader = first.newDatabase(HEAP_LIMIT);
+    private final TransactionManager follower = second.newDatabase(HEAP_LIMIT);
 
-    private static Transaction begin(Database database) {
-        var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
+    private static Transaction begin(TransactionManager transactions) {
+        var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
         transaction.beginStatement(true);
         return transaction;
     }
@@ -38,8 +38,8 @@ class SpilledLocksTest {
         return ByteBuffer.allocate(9).put((byte) 't').putInt(table).putInt(number).array();
     }
 
-    private static Transaction lockEvenRows(Database database) {
-        var transaction = begin(database);
+    private static Transaction lockEvenRows(TransactionManager transactions) {
+        var transaction = begin(transactions);
         for (int i = 0; i < ROWS; i += 2) {
             transaction.lock(row(1, i), RowLockMode.REWRITE, LockWait.BLOCK);
         }
@@ -47,15 +47,15 @@ class SpilledLocksTest {
         return transaction;
     }
 
-    private static boolean isFree(Database database, int number) {
-        var transaction = begin(database);
+    private static boolean isFree(TransactionManager transactions, int number) {
+        var transaction = begin(transactions);
         boolean isFree = transaction.lock(row(1, number), RowLockMode.UPDATE, LockWait.NEVER);
-        database.rollback(transaction);
+        transactions.rollback(transaction);
         return isFree;
     }
 
-    private static void assertOnlyEvenRowsAreLocked(Database database) {
-        assertThat(IntStream.range(0, ROWS)).allMatch(i -> isFree(database, i) == (i % 2 == 1));
+    private static void assertOnlyEvenRowsAreLocked(TransactionManager transactions) {
+        assertThat(IntStream.range(0, ROWS)).allMatch(i -> isFree(transactions, i) == (i % 2 == 1));
     }
 
     private void changeLeader() {
@@ -73,9 +73,10 @@ class SpilledLocksTest {
     }
 
     /// Lets three transactions lock, weaken and roll back at random, without waiting.
-    private static List<Boolean> answers(Database database) {
+    private static List<Boolean> answers(TransactionManager transactions) {
         var random = new Random(Long.getLong("seed", 1));
-        var owners = new Transaction[] {begin(database), begin(database), begin(database)};
+        var owners =
+                new Transaction[] {begin(transactions), begin(transactions), begin(transactions)};
         int[] marks = {-1, -1, -1};
         var answers = new ArrayList<Boolean>();
         for (int i = 0; i < 5_000; i++) {
@@ -92,12 +93,12 @@ class SpilledLocksTest {
             } else if (choice >= 993 && choice < 998 && marks[who] >= 0) {
                 owners[who].rollbackTo(marks[who]);
             } else if (choice >= 998) {
-                database.rollback(owners[who]);
-                owners[who] = begin(database);
+                transactions.rollback(owners[who]);
+                owners[who] = begin(transactions);
                 marks[who] = -1;
             }
         }
-        List.of(owners).forEach(database::rollback);
+        List.of(owners).forEach(transactions::rollback);
         return answers;
     }
 

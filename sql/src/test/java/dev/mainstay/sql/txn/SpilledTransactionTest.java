@@ -22,10 +22,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SpilledTransactionTest {
 
     private final MemoryReplica replica = new MemoryReplica();
-    private Database database = replica.newDatabase(1_000);
+    private TransactionManager transactions = replica.newDatabase(1_000);
 
     private Transaction begin(Isolation isolation) {
-        var transaction = database.begin(isolation, false, 0);
+        var transaction = transactions.begin(isolation, false, 0);
         transaction.beginStatement(true);
         return transaction;
     }
@@ -59,14 +59,14 @@ class SpilledTransactionTest {
         try (var rows = reader.scan(bytes("t"), bytes("u"), false)) {
             return read(rows, Integer.MAX_VALUE);
         } finally {
-            database.rollback(reader);
+            transactions.rollback(reader);
         }
     }
 
     private void commit(byte[] key, String value) {
         var writer = begin(Isolation.READ_COMMITTED);
         writer.put(key, bytes(value));
-        database.commit(writer);
+        transactions.commit(writer);
     }
 
     /// One transaction and its model.
@@ -175,7 +175,7 @@ class SpilledTransactionTest {
     @ParameterizedTest
     @CsvSource({"1, 1000, 30", "2, 3000, 600", "3, 40000, 2000"})
     void readsAndCommits_matchTheModel(int seed, int heapLimit, int keys) {
-        database = replica.newDatabase(heapLimit);
+        transactions = replica.newDatabase(heapLimit);
         var random = new Random(seed + Long.getLong("seed", 0));
         long files = TempFile.filesCreated();
         for (int round = 0; round < 2; round++) {
@@ -184,7 +184,7 @@ class SpilledTransactionTest {
                 run.step();
             }
             run.closeCursors(0);
-            database.commit(run.transaction);
+            transactions.commit(run.transaction);
 
             assertThat(committed()).isEqualTo(List.copyOf(run.newest.entrySet()));
         }
@@ -194,7 +194,7 @@ class SpilledTransactionTest {
     @ParameterizedTest
     @CsvSource({"1, 2000", "2, 6000", "3, 20000"})
     void aLoadIntoAPrivateRange_matchesTheModel_whateverInterruptsIt(int seed, int heapLimit) {
-        database = replica.newDatabase(heapLimit);
+        transactions = replica.newDatabase(heapLimit);
         var random = new Random(seed + Long.getLong("seed", 0));
         var run = new Run(random, 1);
         run.transaction.addPrivateRange(bytes("t"), bytes("u"));
@@ -209,7 +209,7 @@ class SpilledTransactionTest {
             }
         }
         run.closeCursors(0);
-        database.commit(run.transaction);
+        transactions.commit(run.transaction);
 
         assertThat(committed()).isEqualTo(List.copyOf(run.newest.entrySet()));
         assertThat(replica.ingests()).isPositive();
@@ -268,14 +268,14 @@ class SpilledTransactionTest {
 
     private void assertCommit(Transaction transaction, boolean conflicts) {
         if (conflicts) {
-            assertThatThrownBy(() -> database.commit(transaction))
+            assertThatThrownBy(() -> transactions.commit(transaction))
                     .isInstanceOfSatisfying(
                             SqlException.class,
                             e ->
                                     assertThat(e.state())
                                             .isEqualTo(SqlState.T_R_SERIALIZATION_FAILURE));
         } else {
-            database.commit(transaction);
+            transactions.commit(transaction);
             assertThat(committed()).hasSize(2);
         }
     }
@@ -293,7 +293,7 @@ class SpilledTransactionTest {
             transaction.put(key(i), bytes("undone"));
         }
         transaction.rollbackTo(mark);
-        database.commit(transaction);
+        transactions.commit(transaction);
 
         assertThat(committed()).hasSize(100).allMatch(row -> row.getValue().equals("kept"));
     }
@@ -301,7 +301,7 @@ class SpilledTransactionTest {
     @Test
     void write_isLimitedUntilTheUpgradeIsFinished() {
         replica.setFormat(2);
-        database = replica.newDatabase();
+        transactions = replica.newDatabase();
         var transaction = begin(Isolation.READ_COMMITTED);
         var value = new byte[1 << 20];
         Arrays.fill(value, (byte) 1);
@@ -313,6 +313,6 @@ class SpilledTransactionTest {
                 .hasMessage("the transaction changes too much");
         replica.setFormat(Feature.NEWEST_FORMAT);
         transaction.put(key(64), value);
-        database.rollback(transaction);
+        transactions.rollback(transaction);
     }
 }

@@ -18,10 +18,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 class TransactionTest {
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final Database database = replica.newDatabase();
+    private final TransactionManager transactions = replica.newDatabase();
 
     private Transaction begin(Isolation isolation) {
-        var transaction = database.begin(isolation, false, 0);
+        var transaction = transactions.begin(isolation, false, 0);
         transaction.beginStatement(true);
         return transaction;
     }
@@ -31,7 +31,7 @@ class TransactionTest {
         for (int i = 0; i < keysAndValues.length; i += 2) {
             transaction.put(bytes(keysAndValues[i]), bytes(keysAndValues[i + 1]));
         }
-        database.commit(transaction);
+        transactions.commit(transaction);
     }
 
     private static byte[] bytes(String text) {
@@ -134,12 +134,12 @@ class TransactionTest {
         rows(other, false);
         one.put(bytes("a"), bytes("0"));
         other.put(bytes("b"), bytes("0"));
-        database.commit(one);
+        transactions.commit(one);
 
         if (isolation == Isolation.SERIALIZABLE) {
-            assertThatThrownBy(() -> database.commit(other)).isInstanceOf(SqlException.class);
+            assertThatThrownBy(() -> transactions.commit(other)).isInstanceOf(SqlException.class);
         } else {
-            database.commit(other);
+            transactions.commit(other);
         }
     }
 
@@ -156,7 +156,7 @@ class TransactionTest {
                         return second.getNewest(bytes("a")) != null;
                     });
             first.put(bytes("a"), bytes("1"));
-            database.commit(first);
+            transactions.commit(first);
 
             assertThat(waiting.get()).isTrue();
         }
@@ -188,7 +188,7 @@ class TransactionTest {
         } catch (SqlException e) {
             return e.state().code();
         } finally {
-            database.rollback(transaction);
+            transactions.rollback(transaction);
         }
     }
 
@@ -204,11 +204,11 @@ class TransactionTest {
     void take_neverGivesANumberTwice() {
         var counter = bytes("oids");
 
-        assertThat(database.allocate(counter, 1)).isEqualTo(1);
-        assertThat(database.allocate(counter, 5)).isEqualTo(2);
+        assertThat(transactions.allocate(counter, 1)).isEqualTo(1);
+        assertThat(transactions.allocate(counter, 5)).isEqualTo(2);
         var other = new MemoryReplica(replica).newDatabase();
         assertThat(other.allocate(counter, 1)).isEqualTo(7);
-        assertThat(database.allocate(counter, 1)).isEqualTo(8);
+        assertThat(transactions.allocate(counter, 1)).isEqualTo(8);
     }
 
     @Test
@@ -220,10 +220,10 @@ class TransactionTest {
         committed(rows.toArray(String[]::new));
         var transaction = begin(Isolation.READ_COMMITTED);
         transaction.deleteRange(bytes("a"), bytes("b"));
-        database.commit(transaction);
+        transactions.commit(transaction);
 
         int pieces = 0;
-        while (database.deleteGarbage()) {
+        while (transactions.deleteGarbage()) {
             pieces++;
             assertThat(rows(begin(Isolation.READ_COMMITTED), false)).contains("b3");
         }
@@ -257,7 +257,7 @@ class TransactionTest {
                         })
                 .isInstanceOf(SqlException.class)
                 .hasMessageContaining("could not serialize access");
-        database.rollback(load);
+        transactions.rollback(load);
         assertThat(rows(begin(Isolation.READ_COMMITTED), false)).isEmpty();
     }
 }

@@ -8,7 +8,6 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.sql.MemoryServer;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.LockWait;
@@ -16,6 +15,7 @@ import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.statemachine.storage.ByteCursor;
@@ -57,8 +57,8 @@ class RemoteSessionsTest {
     private final LeaderLink link = new LeaderLink(7, _ -> channel, eventLoop);
     private final MemoryReplica first = new MemoryReplica();
     private final MemoryReplica second = new MemoryReplica(first).standby();
-    private final Database leader = first.newDatabase();
-    private final Database follower = second.newDatabase();
+    private final TransactionManager leader = first.newDatabase();
+    private final TransactionManager follower = second.newDatabase();
 
     @BeforeEach
     void open() throws IOException {
@@ -88,15 +88,15 @@ class RemoteSessionsTest {
         eventLoop.shutdown();
     }
 
-    private static Transaction begin(Database database) {
-        var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
+    private static Transaction begin(TransactionManager transactions) {
+        var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
         transaction.beginStatement(true);
         return transaction;
     }
 
     /// Begins a transaction that has locked its table, as every writer does before its first row.
-    private static Transaction writer(Database database) {
-        var transaction = begin(database);
+    private static Transaction writer(TransactionManager transactions) {
+        var transaction = begin(transactions);
         assertThat(transaction.tables().lockForWriting(7)).isTrue();
         return transaction;
     }

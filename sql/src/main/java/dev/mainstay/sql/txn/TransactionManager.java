@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Begins and ends the transactions of one node, on top of a [ReplicatedStore]. Also owns what
 /// these transactions share: locks, exported snapshots and counters. Thread-safe.
-public final class Database {
+public final class TransactionManager {
 
     private static final long BLOCK_MAX = 1_024;
     private static final long MOVES_PAUSE_NANOS = 30_000_000_000L;
@@ -44,12 +44,12 @@ public final class Database {
 
     private record Block(long next, long end, long size) {}
 
-    public Database(ReplicatedStore store) {
+    public TransactionManager(ReplicatedStore store) {
         this(store, Transaction.HEAP_BYTES);
     }
 
     /// @param heapLimit see [Transaction#HEAP_BYTES]
-    Database(ReplicatedStore store, long heapLimit) {
+    TransactionManager(ReplicatedStore store, long heapLimit) {
         this.heapLimit = heapLimit;
         this.store = store;
         owners = new LocalLockOwners(store, heapLimit / 4);
