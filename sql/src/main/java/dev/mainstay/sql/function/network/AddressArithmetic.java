@@ -25,7 +25,8 @@ final class AddressArithmetic {
                 .two("inetor", (_, a, b) -> combine("OR", inet(a), inet(b), (x, y) -> x | y))
                 .two("inetpl", (_, a, b) -> add(inet(a), BigInteger.valueOf(int8(b))))
                 .two("#2631", (_, a, b) -> add(inet(b), BigInteger.valueOf(int8(a))))
-                .two("inetmi_int8", (_, a, b) -> add(inet(a), BigInteger.valueOf(int8(b)).negate()))
+                // The smallest bigint negates to itself, as in PostgreSQL.
+                .two("inetmi_int8", (_, a, b) -> add(inet(a), BigInteger.valueOf(-int8(b))))
                 .two("inetmi", (_, a, b) -> distance(inet(a), inet(b)));
     }
 
