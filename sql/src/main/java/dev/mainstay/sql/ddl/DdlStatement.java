@@ -359,9 +359,12 @@ final class DdlStatement {
     /// it.
     void checkUnused(Relation table, String command) {
         var transaction = context.transaction();
-        boolean isActive =
-                transaction.tables().isBeingWritten(table.oid())
-                        || (!command.equals(DROP_INDEX) && backend().hasCursorOn(table.oid()));
+        // A running query no longer needs its views, because its plan reads their tables.
+        boolean isRead =
+                table.kind() != RelationKind.VIEW
+                        && !command.equals(DROP_INDEX)
+                        && backend().hasCursorOn(table.oid());
+        boolean isActive = isRead || transaction.tables().isBeingWritten(table.oid());
         boolean isPending =
                 !command.equals(DROP_INDEX) && transaction.deferred().isPendingFor(table.oid());
         if (isActive || isPending) {

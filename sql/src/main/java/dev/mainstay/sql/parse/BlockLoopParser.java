@@ -79,7 +79,9 @@ final class BlockLoopParser {
                             || t.is(UPDATE)
                             || t.is(DELETE)
                             || t.is(TABLE)
-                            || t.is(LPAREN);
+                            || t.is(LPAREN)
+                            // These two words can also name a cursor.
+                            || ((t.is(EXPLAIN) || t.is(SHOW)) && !LOOP.equals(t.value(1)));
             if (!isQuery) {
                 var cursor = text.name();
                 var arguments = new BlockCursorParser(text, steps).arguments();
