@@ -21,6 +21,7 @@ class SystemCatalogTest {
     private static final Set<String> OF_THE_CLUSTER =
             Set.of(
                     "pg_cursors",
+                    "pg_database",
                     "pg_locks",
                     "pg_prepared_statements",
                     "pg_settings",
