@@ -39,6 +39,11 @@ public final class LogHolds {
         holds.put(checkpoint, new Hold(end, now, now));
     }
 
+    /// Ends a hold at once.
+    public synchronized void release(String checkpoint) {
+        holds.remove(checkpoint);
+    }
+
     /// Extends the hold of a checkpoint that a member is still fetching or has just fetched.
     public synchronized void used(String checkpoint) {
         holds.computeIfPresent(

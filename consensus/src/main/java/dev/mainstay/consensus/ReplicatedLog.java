@@ -47,6 +47,9 @@ public interface ReplicatedLog extends AutoCloseable {
     /// then sent at once, instead of with the next entry.
     default void commitAwaited() {}
 
+    /// Returns the committed entries that this member still has in its own log.
+    EntrySource entries();
+
     MemberStatus status();
 
     /// Returns the term in which this member leads and is ready, else 0. Cheaper than [#status],

@@ -7,6 +7,7 @@
 /// - Interfaces: [ReplicatedLog], [StateMachine], [LogListener], [Peers], [PeerEncryption],
 ///   [LogSettings].
 /// - Writes: [GroupCommit], [Entry], [EntryCodec], [Footprint], [ProposalFailure].
+/// - The stream of committed entries: [EntrySource], [CommittedEntry], [EntriesGoneException].
 /// - Reads: [ReadIndexRounds], [ReadIndex].
 /// - Members: [Member], [MemberId], [Membership], [MemberStatus], [Role], [LeadershipOffer],
 ///   [IsolationDetector], [ReplicationThread].

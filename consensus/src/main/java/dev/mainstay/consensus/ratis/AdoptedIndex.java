@@ -38,7 +38,7 @@ record AdoptedIndex(Path file) {
         return state.compareTo(read()) > 0 ? state : LogIndex.NONE;
     }
 
-    private LogIndex read() throws IOException {
+    LogIndex read() throws IOException {
         try {
             return new LogIndex(Long.parseLong(Files.readString(file).strip()));
         } catch (NumberFormatException e) {

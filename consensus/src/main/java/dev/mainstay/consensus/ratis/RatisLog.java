@@ -1,6 +1,7 @@
 package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.CannotStartException;
+import dev.mainstay.consensus.EntrySource;
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.consensus.GroupCommit;
 import dev.mainstay.consensus.Identity;
@@ -195,6 +196,11 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public void commitAwaited() {
         events.commitAwaited();
+    }
+
+    @Override
+    public EntrySource entries() {
+        return new CommittedEntries(() -> current, AdoptedIndex.in(plan.settings().directory()));
     }
 
     private @Nullable Reason refusing(Footprint footprint) {
