@@ -20,6 +20,12 @@ public record MemberStatus(
         LogIndex last,
         LogIndex flushed) {
 
+    /// Returns the status of a member whose log is not running.
+    public static MemberStatus stopped(MemberId self, LogPosition durable) {
+        var at = durable.index();
+        return new MemberStatus(self, Role.STOPPED, durable.term(), false, null, at, at, at, at);
+    }
+
     public boolean isLeader() {
         return role == Role.LEADER;
     }

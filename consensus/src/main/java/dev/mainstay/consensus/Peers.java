@@ -35,6 +35,11 @@ public interface Peers {
 
         /// The fitness of a member that does not respond.
         public static final Fitness UNKNOWN = new Fitness(false, -1);
+
+        /// Returns whether the member has disk space and has applied the log up to `index`.
+        public boolean canLeadFrom(long index) {
+            return !isDiskFull && applied >= 0 && applied >= index;
+        }
     }
 
     /// Asks `member` for its fitness. Blocks for at most the request timeout.

@@ -1,6 +1,7 @@
 package dev.mainstay.consensus;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -97,6 +98,11 @@ public interface ReplicatedLog extends AutoCloseable {
     /// only on the leader. Blocks, and throws with the reason on failure.
     void transferLeadership(@Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException;
+
+    /// Sets the voters' priorities for leading, by name; the default is 0. Call this about once a
+    /// second on every member: with each call a leader checks whether a voter of higher priority
+    /// can take over. Returns at once.
+    default void preferLeaders(Map<String, Integer> priorities) {}
 
     /// Adds `add`, then removes `remove`; either may be null. If `remove` does not respond, it is
     /// removed first. An added voter catches up before it votes. Works only on the leader, and

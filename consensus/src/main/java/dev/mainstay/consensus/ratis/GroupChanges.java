@@ -23,6 +23,9 @@ final class GroupChanges {
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
+    /// A voter that is at most this many entries behind the leader keeps up with it.
+    private static final long LAG_ENTRIES_MAX = 100;
+
     /// No preparation for a transfer.
     static final Supplier<Runnable> AT_ONCE = () -> () -> {};
 
@@ -184,15 +187,16 @@ final class GroupChanges {
         ask(server, null, TRANSFER_TIMEOUT);
     }
 
-    /// Returns the best successor among the voters that respond and have disk space. The applied
-    /// index counts first, because a restarted member has the whole log long before it can accept a
-    /// write.
+    /// Returns the best successor among the voters that respond and have disk space. Priority
+    /// counts only among those that keep up. The applied index counts next, because a restarted
+    /// member has the whole log long before it can accept a write.
     private RaftPeerId bestSuccessor(RatisServer server, Duration timeout)
             throws LogOperationException, InterruptedException {
         var voters = others(server);
         if (voters.isEmpty()) {
             throw new LogOperationException(Kind.NO_SUCH_MEMBER, "there is no other voter");
         }
+        long keptUp = server.division().getInfo().getLastAppliedIndex() - LAG_ENTRIES_MAX;
         var said = new HashMap<RaftPeerId, Fitness>();
         voters.forEach(voter -> said.put(RatisTypes.peerId(voter.id()), fitness.apply(voter)));
         if (!said.values().stream().allMatch(Fitness::isDiskFull)) {
@@ -205,6 +209,10 @@ final class GroupChanges {
         return others.stream()
                 .max(
                         Comparator.comparing(this::isAnswering)
+                                .thenComparingInt(id ->
+                                        said.getOrDefault(id, Fitness.UNKNOWN).canLeadFrom(keptUp)
+                                                ? server.priority(RatisTypes.memberId(id))
+                                                : -1)
                                 .thenComparingLong(
                                         id -> said.getOrDefault(id, Fitness.UNKNOWN).applied())
                                 .thenComparing(id -> followers.matchIndex(RatisTypes.memberId(id))))

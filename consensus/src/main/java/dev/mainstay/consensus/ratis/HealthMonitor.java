@@ -228,7 +228,7 @@ final class HealthMonitor implements AutoCloseable {
         long flushed = server.division().getRaftLog().getFlushIndex();
         switch (stall.check(System.nanoTime(), server.lastIndex(), flushed)) {
             case NONE -> {}
-            case STEP_DOWN -> actions.stepDown("its disk hangs");
+            case STEP_DOWN -> stepDown(server, "its disk hangs");
             case FAIL -> actions.failed("the disk hangs: no write of the log ends");
         }
         checkApply(server);
@@ -245,7 +245,14 @@ final class HealthMonitor implements AutoCloseable {
                     "nothing was applied to this node's state for {} s: {} entries wait",
                     applyStalledSeconds,
                     committed - applied);
-            actions.stepDown("its state takes nothing");
+            stepDown(server, "its state takes nothing");
+        }
+    }
+
+    /// Steps down, unless no other member could take over.
+    private void stepDown(RatisServer server, String why) {
+        if (server.voters().size() > 1) {
+            actions.stepDown(why);
         }
     }
 

@@ -23,7 +23,6 @@ import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.ReadIndexRounds;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.ReplicationThread;
-import dev.mainstay.consensus.Role;
 import dev.mainstay.consensus.StateMachine;
 import java.time.Duration;
 import java.util.Map;
@@ -63,6 +62,7 @@ public final class RatisLog implements ReplicatedLog {
     private final GroupChanges changes;
     private final HealthActions healthActions;
     private final InterimLeader interimLeader;
+    private final LeaderPreference preference;
     private final ElectionTimer elections;
     private final IsolationDetector isolation;
     private final ScheduledExecutorService timer =
@@ -115,6 +115,11 @@ public final class RatisLog implements ReplicatedLog {
         this.isolation =
                 new IsolationDetector(events::silentMillis, peers::term, timeout, System::nanoTime);
         this.interimLeader = new InterimLeader(events, peers::fitness, timeout);
+        this.preference =
+                new LeaderPreference(
+                        peers::fitness,
+                        to -> transferLeadership(to, timeout.multipliedBy(5)),
+                        System::nanoTime);
         this.healthActions = new HealthActions(plan, host, changes, checkpoints, workers);
         this.health =
                 new HealthMonitor(
@@ -238,7 +243,7 @@ public final class RatisLog implements ReplicatedLog {
                 return status;
             }
         }
-        return stopped();
+        return MemberStatus.stopped(self, plan.machine().durable());
     }
 
     @Override
@@ -269,20 +274,6 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public boolean isCutOff() {
         return isolation.isCutOff();
-    }
-
-    private MemberStatus stopped() {
-        var durable = plan.machine().durable();
-        return new MemberStatus(
-                self,
-                Role.STOPPED,
-                durable.term(),
-                false,
-                null,
-                durable.index(),
-                durable.index(),
-                durable.index(),
-                durable.index());
     }
 
     @Override
@@ -322,6 +313,15 @@ public final class RatisLog implements ReplicatedLog {
     public void transferLeadership(@Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException {
         changes.transfer(running(), target, timeout, preparation);
+    }
+
+    @Override
+    public void preferLeaders(Map<String, Integer> priorities) {
+        var server = current;
+        if (server != null && !isClosing) {
+            server.setPriorities(priorities);
+            workers.execute(() -> preference.check(server));
+        }
     }
 
     @Override

@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.Parameters;
@@ -75,6 +77,9 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
 
     /// Set before we close the server, so that Ratis' shutdown events are not taken for a failure.
     private volatile boolean isClosing;
+
+    /// The voters' priorities for leading, by name. Written by [RatisLog#preferLeaders].
+    private volatile Map<String, Integer> priorities = Map.of();
 
     /// The last log index when this server started.
     private final long firstEnd;
@@ -258,6 +263,14 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
                 : NO_SILENCE;
     }
 
+    void setPriorities(Map<String, Integer> byName) {
+        priorities = Map.copyOf(byName);
+    }
+
+    int priority(MemberId member) {
+        return priorities.getOrDefault(member.name(), 0);
+    }
+
     @Override
     public double turn() {
         var others =
@@ -265,8 +278,11 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
                         .map(Member::id)
                         .filter(id -> !id.equals(self) && !id.equals(leaderId()))
                         .toList();
-        long before =
-                others.stream().filter(id -> id.toString().compareTo(self.toString()) < 0).count();
+        var order =
+                Comparator.comparingInt(this::priority)
+                        .reversed()
+                        .thenComparing(MemberId::toString);
+        long before = others.stream().filter(id -> order.compare(id, self) < 0).count();
         return others.isEmpty() ? 0 : (double) before / others.size();
     }
 

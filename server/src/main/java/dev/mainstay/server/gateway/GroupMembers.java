@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -230,6 +231,11 @@ public final class GroupMembers implements Members {
             }
             Thread.sleep(RETRY_DELAY);
         }
+    }
+
+    @Override
+    public void preferLeaders(Map<String, Integer> priorities) {
+        log.preferLeaders(priorities);
     }
 
     private void changeAtLeader(@Nullable Member add, @Nullable MemberId remove, Duration timeout)

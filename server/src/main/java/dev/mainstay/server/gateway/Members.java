@@ -6,6 +6,7 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.ReplicationThread;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Lists and changes the group's members, from any node. All methods but [#list] block.
@@ -25,6 +26,9 @@ public interface Members {
 
     void transferLeadership(@Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException;
+
+    /// See [dev.mainstay.consensus.ReplicatedLog#preferLeaders]. Does not block.
+    default void preferLeaders(Map<String, Integer> priorities) {}
 
     /// Adds one member and then removes one; either may be null. A member that was announced as a
     /// replica becomes a replica, any other a voter.

@@ -29,6 +29,7 @@ import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Recency;
@@ -314,6 +315,7 @@ public final class SqlServer implements AutoCloseable {
                     .replay()
                     .delay(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(delay));
             sessions.runWatchdog();
+            gateway.members().preferLeaders(leaderPriorities());
             autoAnalyze.startIfDue();
             if (!gateway.isStarting()) {
                 gateway.limitInflightBytes(sessions.setting("ha.max_inflight_bytes"));
@@ -321,6 +323,17 @@ public final class SqlServer implements AutoCloseable {
         } catch (SqlException e) {
             LOG.debug("sessions are looked after later", e);
         }
+    }
+
+    private Map<String, Integer> leaderPriorities() {
+        var priorities = new TreeMap<String, Integer>();
+        var system = sessions.currentCatalog().system();
+        for (var voter : gateway.membership().voters()) {
+            var name = voter.id().name();
+            var values = RoleSettings.onMember(system, name);
+            priorities.put(name, (int) SettingRules.number("ha.leader_priority", values));
+        }
+        return priorities;
     }
 
     /// Repairs the catalog once, as soon as no member runs an old build that can damage it.

@@ -147,6 +147,9 @@ public final class CatalogCodec {
                 to.uses(
                         Feature.ROUTE_ON_DEMOTE,
                         name.startsWith("ha.on_demote") && value.equalsIgnoreCase("route")));
+        values.keySet()
+                .forEach(name ->
+                        to.uses(Feature.LEADER_PRIORITY, name.startsWith("ha.leader_priority")));
         return to.texts(values);
     }
 

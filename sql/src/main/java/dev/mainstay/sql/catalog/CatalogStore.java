@@ -3,7 +3,6 @@ package dev.mainstay.sql.catalog;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,7 +54,8 @@ public final class CatalogStore {
         }
         if (catalog.epoch() > system.get().epoch) {
             system.accumulateAndGet(
-                    new SystemSettings(catalog.epoch(), own(catalog.system())),
+                    new SystemSettings(
+                            catalog.epoch(), RoleSettings.onMember(catalog.system(), member)),
                     (a, b) -> a.epoch > b.epoch ? a : b);
         }
     }
@@ -70,17 +70,6 @@ public final class CatalogStore {
     /// catalog that a session has loaded.
     public Map<String, String> system() {
         return system.get().values;
-    }
-
-    private Map<String, String> own(Map<String, String> settings) {
-        var own = new HashMap<>(settings);
-        var suffix = RoleSettings.ON_MEMBER + member;
-        settings.forEach((name, value) -> {
-            if (name.endsWith(suffix)) {
-                own.put(name.substring(0, name.length() - suffix.length()), value);
-            }
-        });
-        return own;
     }
 
     /// Returns the object of a key that has this row, or null if there is none.

@@ -2,6 +2,7 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.util.HashMap;
 import java.util.Map;
 
 /// The settings that ALTER ROLE … SET and ALTER DATABASE … SET give new sessions; `database` or
@@ -16,6 +17,18 @@ public record RoleSettings(int database, int role, Map<String, String> values)
     public static final char ON_MEMBER = '@';
 
     static final Key SYSTEM_KEY = CatalogKeys.object(CatalogPrefix.ROLE_SETTINGS, SYSTEM, 0);
+
+    /// Returns the values of [#SYSTEM] that apply on one member.
+    public static Map<String, String> onMember(Map<String, String> settings, String member) {
+        var own = new HashMap<>(settings);
+        var suffix = ON_MEMBER + member;
+        settings.forEach((name, value) -> {
+            if (name.endsWith(suffix)) {
+                own.put(name.substring(0, name.length() - suffix.length()), value);
+            }
+        });
+        return own;
+    }
 
     @Override
     public Key key() {

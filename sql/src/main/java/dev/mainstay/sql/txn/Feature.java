@@ -9,6 +9,9 @@ public enum Feature {
 
     /// The value `route` of `ha.on_demote`, where it is stored for a role, database or function.
     ROUTE_ON_DEMOTE(3, "ha.on_demote = route"),
+    /// The setting `ha.leader_priority`.
+    LEADER_PRIORITY(3, "ha.leader_priority"),
+
     /// Index keys of jsonb, ranges, network addresses and bit strings, and version 1 of keys.
     MORE_KEY_TYPES(3, "an index on this type"),
 
