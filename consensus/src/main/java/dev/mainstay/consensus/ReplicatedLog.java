@@ -3,6 +3,7 @@ package dev.mainstay.consensus;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The Raft log of a group, as one member uses it: proposals, read indexes, status and membership
@@ -117,6 +118,20 @@ public interface ReplicatedLog extends AutoCloseable {
     /// leader completes the change. [#changeMembers] removes a replica or changes its addresses.
     void changeReplicas(@Nullable Member add, @Nullable MemberId promote, Duration timeout)
             throws LogOperationException, InterruptedException;
+
+    /// Sets a hook for leadership transfers. `preparation` runs before a transfer and may block
+    /// briefly. The task that it returns runs after the transfer, whether or not it succeeded.
+    default void beforeTransfer(Supplier<Runnable> preparation) {}
+
+    /// Returns whether writes are refused because the disk is nearly full.
+    default boolean isDiskFull() {
+        return false;
+    }
+
+    /// Returns the log's metrics by name.
+    default Map<String, Double> gauges() {
+        return Map.of();
+    }
 
     /// Makes the state durable now and lets the log be purged up to it. Blocking.
     void checkpoint() throws LogOperationException, InterruptedException;

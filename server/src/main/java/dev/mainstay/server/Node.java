@@ -3,35 +3,24 @@ package dev.mainstay.server;
 import dev.mainstay.consensus.Ballast;
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.Identity;
-import dev.mainstay.consensus.LogHolds;
 import dev.mainstay.consensus.LogOperationException;
-import dev.mainstay.consensus.LogSettings;
 import dev.mainstay.consensus.MemberId;
-import dev.mainstay.consensus.PeerEncryption;
-import dev.mainstay.consensus.ratis.RatisLog;
 import dev.mainstay.server.admin.AdminService;
 import dev.mainstay.server.admin.JoinService;
 import dev.mainstay.server.admin.http.HttpPort;
 import dev.mainstay.server.backup.BackupService;
 import dev.mainstay.server.backup.EtcdSnapshot;
-import dev.mainstay.server.cli.MemberAddresses;
 import dev.mainstay.server.cli.VersionProvider;
 import dev.mainstay.server.cluster.Switchover;
 import dev.mainstay.server.config.NodeConfig;
-import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.GroupGateway;
-import dev.mainstay.server.group.GroupStateMachine;
-import dev.mainstay.server.group.StoreDirectory;
 import dev.mainstay.server.kv.EtcdServices;
 import dev.mainstay.server.kv.SnapshotSource;
 import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.json.PortUnification;
 import dev.mainstay.server.kv.watch.WatchService;
 import dev.mainstay.server.kv.watch.WatchSettings;
-import dev.mainstay.server.peer.PeerLinks;
 import dev.mainstay.server.peer.PeerService;
-import dev.mainstay.server.peer.ServedCheckpoints;
-import dev.mainstay.server.restore.StoreFiles;
 import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.sql.SqlAccounts;
@@ -42,14 +31,10 @@ import dev.mainstay.server.telemetry.FileHandles;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.server.transport.GrpcPort;
 import dev.mainstay.server.transport.GrpcTls;
-import dev.mainstay.server.transport.Halt;
 import dev.mainstay.server.transport.NodeThreads;
 import dev.mainstay.server.trust.AuthorityReplication;
 import dev.mainstay.server.trust.ConfiguredTls;
-import dev.mainstay.server.trust.ExposureCheck;
-import dev.mainstay.server.trust.RaftTls;
 import dev.mainstay.server.trust.SharedRevocations;
-import dev.mainstay.statemachine.feed.ChangeFeed;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -62,7 +47,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,7 +56,6 @@ import org.slf4j.LoggerFactory;
 public final class Node implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-    private static final long FEED_BYTES_MAX = 16L << 20;
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
     private static final long DRAIN_SECONDS = 5;
     private static final long SQL_UPKEEP_MILLIS = 1_000;
@@ -81,25 +64,19 @@ public final class Node implements AutoCloseable {
     private final NodeConfig config;
     private final Identity identity;
     private final NodeThreads threads = new NodeThreads();
+    private final NodeUpkeep upkeep = new NodeUpkeep(threads);
     private final Metrics metrics = new Metrics();
-    private final ChangeFeed feed = new ChangeFeed(FEED_BYTES_MAX);
+    private final NodeReplication core;
     private final GroupGateway gateway;
-    private final GroupStateMachine machine;
-    private final PeerLinks links;
-    private final ServedCheckpoints checkpoints;
-    private final RatisLog log;
     private final WatchService watches;
     private final GrpcPort grpc;
     private final HttpPort http;
     private final SqlServer.Dependencies sqlDependencies;
     private final SqlServer sql;
     private final @Nullable Tls tls;
-    private final @Nullable RaftTls raftTls;
     private final Authenticators authenticators;
     private final AuthorityReplication certificates;
     private final SqlAccounts accounts = new SqlAccounts();
-    private final AtomicBoolean isSyncingUsers = new AtomicBoolean();
-    private final AtomicBoolean isSqlUpkeepRunning = new AtomicBoolean();
 
     private Node(NodeConfig config, Identity identity) throws IOException, CannotStartException {
         this.config = config;
@@ -115,37 +92,8 @@ public final class Node implements AutoCloseable {
                         identity.group(),
                         metrics.calls(),
                         GrpcTls.of(tls, config.security()));
-        gateway = new GroupGateway(gatewaySettings(), threads.forGateway(), Halt::now);
-        var directory = openDirectory();
-        var holds = new LogHolds(ServedCheckpoints.KEPT);
-        machine =
-                new GroupStateMachine(
-                        directory,
-                        new StoreFiles(config.storage(), feed, gateway.leaseListener()),
-                        gateway.awaited(),
-                        this::runLater,
-                        holds);
-        links =
-                new PeerLinks(
-                        identity.group(),
-                        grpc::connect,
-                        threads.eventLoop(),
-                        config.raft().electionTimeout(),
-                        // The same reserve as for deletes: a checkpoint may free disk space.
-                        config.raft().diskReserveBytes() / 2);
-        checkpoints =
-                new ServedCheckpoints(
-                        config.directory().resolve("outgoing"),
-                        machine::store,
-                        config.raft().checkpointRateBytes(),
-                        threads.eventLoop(),
-                        holds);
-        LOG.info("consistent recovery state reached at {}", machine.store().position());
-        checkFormat();
-        var exposure = ExposureCheck.check(config, identity, machine.store());
-        raftTls = RaftTls.of(tls, config.security(), identity, machine::store);
-        log = RatisLog.start(logSettings(), identity, machine, gateway.listener(), links);
-        gateway.start(new GroupGateway.Dependencies(log, machine, feed, links, log::isDiskFull));
+        core = new NodeReplication(config, identity, threads, grpc, tls);
+        gateway = core.gateway;
         watches =
                 new WatchService(
                         gateway,
@@ -157,38 +105,8 @@ public final class Node implements AutoCloseable {
         sql = SqlServer.open(config, identity, gateway, sqlDependencies, authenticators, accounts);
         // The health checks open last, so that a node that is ready accepts every client.
         http = HttpPort.open(config, gateway, metrics, httpSecurity);
-        scheduleUpkeep(exposure);
+        scheduleUpkeep();
         registerGauges();
-    }
-
-    private void checkFormat() throws CannotStartException {
-        var refusal = FormatGate.refusal(machine.store());
-        if (refusal != null) {
-            throw new CannotStartException(refusal);
-        }
-    }
-
-    private void scheduleUpkeep(ExposureCheck exposure) {
-        threads.upkeep(() -> sql.warmUp(threads::isStopping));
-        every(300, links::reconnect);
-        every(10_000, this::deleteOldCheckpoints);
-        every(10_000, this::publishAddresses);
-        scheduleMajorityCheck();
-        scheduleSecurityChecks(exposure);
-        every(SQL_UPKEEP_MILLIS, this::runSqlUpkeep);
-        every(SQL_TICK_MILLIS, sql::tick);
-    }
-
-    private SqlServer.Dependencies createSqlDependencies() {
-        return new SqlServer.Dependencies(
-                new LeaderLink(identity.group(), links::channel, threads.eventLoop()),
-                new RemoteSessionService(identity.group(), threads.eventLoop()),
-                log::commitAwaited,
-                log::leaderSilentMillis,
-                log::offer,
-                log::replaceState,
-                links::isFetching,
-                log::gauges);
     }
 
     /// Starts a node in its data directory, which the caller has locked.
@@ -213,7 +131,7 @@ public final class Node implements AutoCloseable {
                 config.storage().blockCacheBytes() >> 20,
                 config.storage().writeBufferBytes() >> 20);
         var node = new Node(config, identity);
-        node.log.beforeTransfer(node.sql::holdBack);
+        node.core.log.beforeTransfer(node.sql::holdBack);
         LOG.info(
                 "ready to accept read-only connections: {} at {}:{}",
                 identity.member(),
@@ -244,40 +162,16 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private StoreDirectory openDirectory() throws IOException, CannotStartException {
-        var parent = config.directory();
-        var recorded = StoreDirectory.diskId(parent);
-        identity.checkDisk(recorded);
-        return recorded.isPresent()
-                ? StoreDirectory.open(parent)
-                : StoreDirectory.create(parent, identity.diskId());
-    }
-
-    private GroupGateway.Settings gatewaySettings() {
-        var kept = config.retention();
-        return new GroupGateway.Settings(
-                identity.group(),
-                VersionProvider.text(),
-                config.raft().freshnessInterval(),
-                config.limits().requestTimeout(),
-                new GroupGateway.RetentionLimits(
-                        kept.history(), kept.historyBytes(), kept.outcome(), kept.outcomes()));
-    }
-
-    private LogSettings logSettings() {
-        var raft = config.raft();
-        return new LogSettings(
-                config.directory(),
-                config.listen().host(),
-                config.listen().raftPort(),
-                raft.electionTimeout(),
-                raft.diskStallTimeout(),
-                raft.segmentBytesMax(),
-                raft.keptBytes(),
-                raft.keptEntries(),
-                raft.checkpointBytes(),
-                raft.diskReserveBytes(),
-                raftTls == null ? PeerEncryption.NONE : raftTls);
+    private SqlServer.Dependencies createSqlDependencies() {
+        return new SqlServer.Dependencies(
+                new LeaderLink(identity.group(), core.links::channel, threads.eventLoop()),
+                new RemoteSessionService(identity.group(), threads.eventLoop()),
+                core.log::commitAwaited,
+                core.log::leaderSilentMillis,
+                core.log::offer,
+                core.log::replaceState,
+                core.links::isFetching,
+                core.log::gauges);
     }
 
     private @Nullable Tls httpTls() {
@@ -287,7 +181,7 @@ public final class Node implements AutoCloseable {
     /// Opens the gRPC port, and returns the access rules and TLS for the HTTP port.
     private HttpPort.Security openGrpc() throws IOException {
         var scratch = config.directory().resolve("outgoing");
-        var snapshot = new EtcdSnapshot(machine::store, identity.group(), scratch);
+        var snapshot = new EtcdSnapshot(core.machine::store, identity.group(), scratch);
         var etcd =
                 new EtcdServices(
                         gateway,
@@ -295,10 +189,10 @@ public final class Node implements AutoCloseable {
                         config.limits(),
                         () -> made(snapshot.create()),
                         authenticators);
-        every(SQL_UPKEEP_MILLIS, etcd::checkDivergence);
-        every(1_000, () -> etcd.checkSlowClients(System.nanoTime()));
-        every(SQL_UPKEEP_MILLIS, () -> syncUsers(etcd));
-        every(config.raft().electionTimeout().toMillis(), etcd::checkLeader);
+        upkeep.onTimer(SQL_UPKEEP_MILLIS, etcd::checkDivergence);
+        upkeep.onTimer(1_000, () -> etcd.checkSlowClients(System.nanoTime()));
+        upkeep.every(SQL_UPKEEP_MILLIS, etcd::syncUsers);
+        upkeep.onTimer(config.raft().electionTimeout().toMillis(), etcd::checkLeader);
         var json = new ArrayList<ServerServiceDefinition>(etcd.definitions());
         json.add(etcd.guarded(watches));
         var services = new ArrayList<ServerServiceDefinition>(json);
@@ -320,14 +214,7 @@ public final class Node implements AutoCloseable {
 
     /// Returns the gRPC services that are not part of etcd's API.
     private List<ServerServiceDefinition> ownServices(EtcdServices etcd, Path scratch) {
-        var peers =
-                new PeerService(
-                        identity.group(),
-                        identity.member(),
-                        log,
-                        gateway,
-                        checkpoints,
-                        threads.eventLoop());
+        var machine = core.machine;
         var services =
                 new ArrayList<>(
                         List.of(
@@ -337,10 +224,8 @@ public final class Node implements AutoCloseable {
                                                 .definition()),
                                 new JoinService(gateway, config.directory()).definition(),
                                 new HealthStatusManager().getHealthService().bindService(),
-                                peers.bindService(),
-                                peers.termService(),
-                                peers.readAheadService(),
                                 sqlDependencies.remoteSessions().definition()));
+        services.addAll(core.peerServices());
         services.addAll(certificates.services());
         return services;
     }
@@ -356,15 +241,23 @@ public final class Node implements AutoCloseable {
 
     private void registerGauges() {
         metrics.registerBuildInfo(identity.member().name(), VersionProvider.text());
-        metrics.add("log", log::gauges);
-        metrics.add("store", () -> machine.store().gauges());
+        metrics.add("log", core.log::gauges);
+        metrics.add("store", () -> core.machine.store().gauges());
         metrics.add("gateway", gateway::gauges);
-        metrics.add("links", links::gauges);
+        metrics.add("links", core.links::gauges);
         metrics.add("file_handles", FileHandles.OF_PROCESS::gauges);
     }
 
-    private void every(long millis, Runnable run) {
-        var _ = threads.timer().scheduleWithFixedDelay(run, millis, millis, TimeUnit.MILLISECONDS);
+    private void scheduleUpkeep() {
+        threads.upkeep(() -> sql.warmUp(threads::isStopping));
+        core.schedule(upkeep);
+        upkeep.every(SQL_UPKEEP_MILLIS, sql::runUpkeep);
+        upkeep.onTimer(SQL_TICK_MILLIS, sql::tick);
+        if (tls != null) {
+            upkeep.every(10_000, this::recheckCertificates);
+            upkeep.every(1_000, new SharedRevocations(config.directory(), gateway)::sync);
+            upkeep.every(1_000, () -> certificates.run(gateway, core.links::channel));
+        }
     }
 
     /// Reloads the TLS files, and closes connections whose client certificate is no longer trusted.
@@ -374,83 +267,6 @@ public final class Node implements AutoCloseable {
             grpc.closeUntrusted();
             sql.closeUntrusted();
         }
-    }
-
-    private void scheduleMajorityCheck() {
-        var majority = new MissingMajority(gateway);
-        every(5_000, () -> threads.upkeep(majority::check));
-    }
-
-    private void scheduleSecurityChecks(ExposureCheck exposure) {
-        every(2_000, () -> threads.upkeep(() -> exposure.markCluster(gateway)));
-        if (tls != null) {
-            every(10_000, () -> threads.upkeep(this::recheckCertificates));
-            var revocations = new SharedRevocations(config.directory(), gateway);
-            every(1_000, () -> threads.upkeep(revocations::sync));
-            every(1_000, () -> threads.upkeep(() -> certificates.run(gateway, links::channel)));
-        }
-        if (raftTls != null) {
-            every(1_000, () -> threads.upkeep(() -> raftTls.runUpkeep(gateway)));
-        }
-    }
-
-    /// Runs a task in 10 seconds on an upkeep thread, where it may block: closing a store flushes
-    /// it. Does nothing if the node is stopping.
-    private void runLater(Runnable run) {
-        if (!threads.isStopping()) {
-            var _ = threads.timer().schedule(() -> threads.upkeep(run), 10, TimeUnit.SECONDS);
-        }
-    }
-
-    /// Publishes this member's addresses, which may have changed with a restart.
-    private void publishAddresses() {
-        threads.upkeep(() -> {
-            try {
-                gateway.members().publish(MemberAddresses.member(identity.member(), config));
-            } catch (LogOperationException e) {
-                LOG.debug("the others were not told this member's addresses", e);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
-    }
-
-    /// Syncs etcd's users with SQL's roles, unless the last run is still waiting for a statement.
-    private void syncUsers(EtcdServices etcd) {
-        if (isSyncingUsers.compareAndSet(false, true)) {
-            threads.upkeep(() -> {
-                try {
-                    etcd.syncUsers();
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                } finally {
-                    isSyncingUsers.set(false);
-                }
-            });
-        }
-    }
-
-    /// Runs SQL's upkeep, unless the last run is still busy, such as with a large dropped table.
-    private void runSqlUpkeep() {
-        if (isSqlUpkeepRunning.compareAndSet(false, true)) {
-            threads.upkeep(() -> {
-                try {
-                    sql.runUpkeep();
-                } finally {
-                    isSqlUpkeepRunning.set(false);
-                }
-            });
-        }
-    }
-
-    private void deleteOldCheckpoints() {
-        threads.upkeep(() -> {
-            try {
-                checkpoints.deleteUnused();
-            } catch (IOException e) {
-                LOG.warn("an old checkpoint could not be deleted", e);
-            }
-        });
     }
 
     /// Transfers the leadership, finishes the requests in flight, and closes. Blocks for seconds.
@@ -471,15 +287,16 @@ public final class Node implements AutoCloseable {
         http.close();
         watches.close();
         grpc.close();
-        log.close();
-        links.close();
+        core.log.close();
+        core.links.close();
         threads.closeStorage();
-        machine.close();
+        core.machine.close();
         threads.close();
         LOG.info("stopped");
     }
 
     private void transferLeadership() throws InterruptedException {
+        var log = core.log;
         try {
             if (log.status().isLeader() && log.membership().voters().size() > 1) {
                 new Switchover(log::status, log::transferLeadership).run(null, TRANSFER_TIMEOUT);

@@ -303,8 +303,7 @@ public final class RatisLog implements ReplicatedLog {
 
     // --- operations
 
-    /// Sets a hook for leadership transfers. `preparation` runs before a transfer and may block
-    /// briefly. The task that it returns runs after the transfer, whether or not it succeeded.
+    @Override
     public void beforeTransfer(Supplier<Runnable> preparation) {
         this.preparation = preparation;
     }
@@ -349,12 +348,13 @@ public final class RatisLog implements ReplicatedLog {
         return server;
     }
 
-    /// Whether writes are refused because the disk is nearly full.
+    @Override
     public boolean isDiskFull() {
         return health.isDiskFull();
     }
 
     /// Returns Ratis' metrics and our own, by name.
+    @Override
     public Map<String, Double> gauges() {
         var gauges = new TreeMap<String, Double>();
         var proposed = groupCommit.counts();

@@ -1,0 +1,182 @@
+package dev.mainstay.server;
+
+import dev.mainstay.consensus.CannotStartException;
+import dev.mainstay.consensus.Identity;
+import dev.mainstay.consensus.LogHolds;
+import dev.mainstay.consensus.LogOperationException;
+import dev.mainstay.consensus.LogSettings;
+import dev.mainstay.consensus.PeerEncryption;
+import dev.mainstay.consensus.ReplicatedLog;
+import dev.mainstay.consensus.ratis.RatisLog;
+import dev.mainstay.server.cli.MemberAddresses;
+import dev.mainstay.server.cli.VersionProvider;
+import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.gateway.FormatGate;
+import dev.mainstay.server.gateway.GroupGateway;
+import dev.mainstay.server.group.GroupStateMachine;
+import dev.mainstay.server.group.StoreDirectory;
+import dev.mainstay.server.peer.PeerLinks;
+import dev.mainstay.server.peer.PeerService;
+import dev.mainstay.server.peer.ServedCheckpoints;
+import dev.mainstay.server.restore.StoreFiles;
+import dev.mainstay.server.security.Tls;
+import dev.mainstay.server.transport.GrpcPort;
+import dev.mainstay.server.transport.Halt;
+import dev.mainstay.server.transport.NodeThreads;
+import dev.mainstay.server.trust.ExposureCheck;
+import dev.mainstay.server.trust.RaftTls;
+import dev.mainstay.statemachine.feed.ChangeFeed;
+import io.grpc.ServerServiceDefinition;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The replicated core of a node: its state, its log, the gateway above them, and its links to
+/// other nodes. The protocols are built on these parts.
+final class NodeReplication {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeReplication.class);
+    private static final long FEED_BYTES_MAX = 16L << 20;
+
+    final NodeConfig config;
+    final Identity identity;
+    final NodeThreads threads;
+    final GroupGateway gateway;
+    final LogHolds holds = new LogHolds(ServedCheckpoints.KEPT);
+    final GroupStateMachine machine;
+    final PeerLinks links;
+    final ServedCheckpoints checkpoints;
+    final ReplicatedLog log;
+    private final ExposureCheck exposure;
+    private final @Nullable RaftTls raftTls;
+
+    /// Opens the state and starts the log.
+    NodeReplication(
+            NodeConfig config,
+            Identity identity,
+            NodeThreads threads,
+            GrpcPort grpc,
+            @Nullable Tls tls)
+            throws IOException, CannotStartException {
+        this.config = config;
+        this.identity = identity;
+        this.threads = threads;
+        var feed = new ChangeFeed(FEED_BYTES_MAX);
+        gateway = new GroupGateway(gatewaySettings(), threads.forGateway(), Halt::now);
+        machine =
+                new GroupStateMachine(
+                        openDirectory(),
+                        new StoreFiles(config.storage(), feed, gateway.leaseListener()),
+                        gateway.awaited(),
+                        new NodeUpkeep(threads)::later,
+                        holds);
+        links =
+                new PeerLinks(
+                        identity.group(),
+                        grpc::connect,
+                        threads.eventLoop(),
+                        config.raft().electionTimeout(),
+                        // The same reserve as for deletes: a checkpoint may free disk space.
+                        config.raft().diskReserveBytes() / 2);
+        checkpoints =
+                new ServedCheckpoints(
+                        config.directory().resolve("outgoing"),
+                        machine::store,
+                        config.raft().checkpointRateBytes(),
+                        threads.eventLoop(),
+                        holds);
+        LOG.info("consistent recovery state reached at {}", machine.store().position());
+        checkFormat();
+        exposure = ExposureCheck.check(config, identity, machine.store());
+        raftTls = RaftTls.of(tls, config.security(), identity, machine::store);
+        var settings = logSettings(raftTls == null ? PeerEncryption.NONE : raftTls);
+        log = RatisLog.start(settings, identity, machine, gateway.listener(), links);
+        gateway.start(new GroupGateway.Dependencies(log, machine, feed, links, log::isDiskFull));
+    }
+
+    private void checkFormat() throws CannotStartException {
+        var refusal = FormatGate.refusal(machine.store());
+        if (refusal != null) {
+            throw new CannotStartException(refusal);
+        }
+    }
+
+    private StoreDirectory openDirectory() throws IOException, CannotStartException {
+        var parent = config.directory();
+        var recorded = StoreDirectory.diskId(parent);
+        identity.checkDisk(recorded);
+        return recorded.isPresent()
+                ? StoreDirectory.open(parent)
+                : StoreDirectory.create(parent, identity.diskId());
+    }
+
+    private GroupGateway.Settings gatewaySettings() {
+        var kept = config.retention();
+        return new GroupGateway.Settings(
+                identity.group(),
+                VersionProvider.text(),
+                config.raft().freshnessInterval(),
+                config.limits().requestTimeout(),
+                new GroupGateway.RetentionLimits(
+                        kept.history(), kept.historyBytes(), kept.outcome(), kept.outcomes()));
+    }
+
+    private LogSettings logSettings(PeerEncryption encryption) {
+        var raft = config.raft();
+        return new LogSettings(
+                config.directory(),
+                config.listen().host(),
+                config.listen().raftPort(),
+                raft.electionTimeout(),
+                raft.diskStallTimeout(),
+                raft.segmentBytesMax(),
+                raft.keptBytes(),
+                raft.keptEntries(),
+                raft.checkpointBytes(),
+                raft.diskReserveBytes(),
+                encryption);
+    }
+
+    void schedule(NodeUpkeep upkeep) {
+        upkeep.onTimer(300, links::reconnect);
+        upkeep.every(10_000, this::deleteOldCheckpoints);
+        upkeep.every(10_000, this::publishAddresses);
+        upkeep.every(5_000, new MissingMajority(gateway)::check);
+        upkeep.every(2_000, () -> exposure.markCluster(gateway));
+        if (raftTls != null) {
+            upkeep.every(1_000, () -> raftTls.runUpkeep(gateway));
+        }
+    }
+
+    /// Publishes this member's addresses, which may have changed with a restart.
+    private void publishAddresses() throws InterruptedException {
+        try {
+            gateway.members().publish(MemberAddresses.member(identity.member(), config));
+        } catch (LogOperationException e) {
+            LOG.debug("the others were not told this member's addresses", e);
+        }
+    }
+
+    private void deleteOldCheckpoints() {
+        try {
+            checkpoints.deleteUnused();
+        } catch (IOException e) {
+            LOG.warn("an old checkpoint could not be deleted", e);
+        }
+    }
+
+    /// Returns the gRPC services that other nodes call.
+    List<ServerServiceDefinition> peerServices() {
+        var peers =
+                new PeerService(
+                        identity.group(),
+                        identity.member(),
+                        log,
+                        gateway,
+                        checkpoints,
+                        threads.eventLoop());
+        return List.of(peers.bindService(), peers.termService(), peers.readAheadService());
+    }
+}
