@@ -2,15 +2,18 @@ package dev.mainstay.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.CountingMachine;
+import dev.mainstay.consensus.EntriesGoneException;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +68,20 @@ class InstallTest {
                 () -> node.machine().commands().equals(as.machine().commands()));
     }
 
+    private static void assertStreamsOnlyWhatFollows(
+            LogIndex checkpoint, LocalGroup.Node installed, LocalGroup.Node leader)
+            throws IOException {
+        var entries = installed.log().entries().readAfter(checkpoint, 1 << 20);
+        assertThat(entries).isEqualTo(leader.log().entries().readAfter(checkpoint, 1 << 20));
+        assertThat(entries.getFirst().at().index()).isEqualTo(checkpoint.next());
+        assertThat(entries.getLast().decode().commands()).hasSize(1);
+        assertThat(leader.log().entries().readAfter(entries.getLast().at().index(), 1)).isEmpty();
+        for (var node : List.of(installed, leader)) {
+            assertThatThrownBy(() -> node.log().entries().readAfter(new LogIndex(0), 1))
+                    .isInstanceOf(EntriesGoneException.class);
+        }
+    }
+
     @Test
     void aMemberBehindThePurgedLog_installsACheckpoint_andGoesOn() throws Exception {
         try (var group = start()) {
@@ -82,6 +99,7 @@ class InstallTest {
             // Had it died right then, its log would not have passed for a damaged one.
             assertThat(noted).hasValue(away.machine().durable().index().value() + "\n");
             assertThat(away.heard().failure()).isEmpty();
+            assertStreamsOnlyWhatFollows(away.machine().durable().index(), away, leader);
             away.stop();
             away.start();
             awaitSame(away, leader);
