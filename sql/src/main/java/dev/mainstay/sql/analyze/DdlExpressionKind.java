@@ -10,6 +10,8 @@ public enum DdlExpressionKind {
     INDEX_PREDICATE(ExpressionKind.INDEX_PREDICATE),
     /// USING of ALTER COLUMN … TYPE.
     TRANSFORM(ExpressionKind.TRANSFORM),
+    /// The row filter of a published table.
+    PUBLICATION_WHERE(ExpressionKind.WHERE),
     /// An argument of EXECUTE.
     EXECUTE(ExpressionKind.EXECUTE),
     /// WHERE of COPY FROM.

@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.TableElement.ColumnDef;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.ast.TableElement.PartitionBoundSpec;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.kind.ReplicaIdentityKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

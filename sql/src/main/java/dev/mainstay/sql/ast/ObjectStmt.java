@@ -186,6 +186,31 @@ public sealed interface ObjectStmt extends Statement {
     record CreateExtensionStmt(String extname, boolean ifNotExists, List<DefElem> options)
             implements ObjectStmt {}
 
+    /// A table of a publication. `columns` is empty without a column list.
+    record PublicationTable(
+            RangeVar relation, List<String> columns, @Nullable Expression whereClause) {}
+
+    /// The tables and schemas that a statement lists. A null schema is CURRENT_SCHEMA.
+    record PublicationObjects(List<PublicationTable> tables, List<@Nullable String> schemas) {}
+
+    record CreatePublicationStmt(
+            String pubname, boolean forAllTables, PublicationObjects objects, List<DefElem> options)
+            implements ObjectStmt {}
+
+    enum AlterPublicationAction {
+        OPTIONS,
+        ADD,
+        SET,
+        DROP
+    }
+
+    record AlterPublicationStmt(
+            String pubname,
+            AlterPublicationAction action,
+            PublicationObjects objects,
+            List<DefElem> options)
+            implements ObjectStmt {}
+
     record CreatedbStmt(String dbname, List<DefElem> options) implements ObjectStmt {}
 
     record DropdbStmt(String dbname, boolean missingOk, List<DefElem> options)

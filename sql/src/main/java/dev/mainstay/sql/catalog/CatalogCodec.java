@@ -35,6 +35,8 @@ public final class CatalogCodec {
         switch (object) {
             case Relation relation -> RelationCodec.write(to, relation);
             case Routine routine -> RoutineCodec.write(to, routine);
+            case Publication publication -> PublicationCodec.write(to, publication);
+            case PublicationMember member -> PublicationCodec.write(to, member);
             case UserType type -> type(to, type);
             case Namespace n -> to.number(n.oid()).text(n.name()).number(n.owner());
             case Role role -> role(to, role);
@@ -98,6 +100,8 @@ public final class CatalogCodec {
         return switch ((char) DatabaseKeys.kind(key)) {
             case CatalogPrefix.RELATION -> RelationCodec.read(from);
             case CatalogPrefix.ROUTINE -> RoutineCodec.read(from);
+            case CatalogPrefix.PUBLICATION -> PublicationCodec.readPublication(from);
+            case CatalogPrefix.PUBLICATION_MEMBER -> PublicationCodec.readMember(from);
             case CatalogPrefix.TYPE -> type(from);
             case CatalogPrefix.SCHEMA -> new Namespace(from.number(), from.text(), from.number());
             case CatalogPrefix.ROLE -> role(from);

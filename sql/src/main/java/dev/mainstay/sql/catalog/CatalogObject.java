@@ -11,6 +11,8 @@ public sealed interface CatalogObject
                 Extension,
                 Grants,
                 PgDatabase,
+                Publication,
+                PublicationMember,
                 RoleMembership,
                 Relation,
                 RoleSettings,

@@ -126,7 +126,8 @@ public final class CatalogSnapshot implements CatalogView {
                 : Map.of();
     }
 
-    @Nullable CatalogObject object(Key key) {
+    @Override
+    public @Nullable CatalogObject object(Key key) {
         return contents.objects.get(key);
     }
 

@@ -132,6 +132,9 @@ public interface CatalogView {
     /// Returns an installed extension, or null.
     @Nullable Extension extension(int oid);
 
+    /// Returns the object with this [CatalogObject#key], or null.
+    @Nullable CatalogObject object(Key key);
+
     /// Returns all [CatalogObject]s. The built-in relations, types and functions are not among
     /// them.
     Collection<CatalogObject> objects();

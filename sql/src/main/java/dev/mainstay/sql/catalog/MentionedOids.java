@@ -37,6 +37,11 @@ final class MentionedOids {
                 found.add(routine.references());
             }
             case Extension extension -> found.add(extension.oid(), extension.namespace());
+            case Publication publication -> found.add(publication.oid());
+            case PublicationMember member -> {
+                found.add(member.oid(), member.publication(), member.object());
+                found.add(member.references());
+            }
             case Comment comment -> found.add(comment.object());
             case Grants grants -> found.add(grants.object());
             case DefaultGrants grants -> found.add(grants.namespace());

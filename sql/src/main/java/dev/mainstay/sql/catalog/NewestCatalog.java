@@ -157,6 +157,7 @@ public final class NewestCatalog {
                 table.options(),
                 table.version(),
                 rules.references(),
-                rules.triggers());
+                rules.triggers(),
+                table.replicaIdentity());
     }
 }

@@ -52,10 +52,11 @@ public record Relation(
         Map<String, String> options,
         long version,
         List<Reference> references,
-        List<Trigger> triggers)
+        List<Trigger> triggers,
+        ReplicaIdentity replicaIdentity)
         implements CatalogObject {
 
-    /// Creates a relation without triggers.
+    /// Creates a relation without triggers, and with the default replica identity.
     public Relation(
             int oid,
             int namespace,
@@ -96,7 +97,8 @@ public record Relation(
                 options,
                 version,
                 references,
-                List.of());
+                List.of(),
+                ReplicaIdentity.DEFAULT);
     }
 
     /// A trigger of the relation.
@@ -360,6 +362,13 @@ public record Relation(
 
     public @Nullable Index primary() {
         return !indexes.isEmpty() && indexes.getFirst().isPrimary() ? indexes.getFirst() : null;
+    }
+
+    /// Returns whether an index belongs to a DEFERRABLE key. In an old table, only the key says so.
+    public boolean isDeferrable(Index index) {
+        return constraints.stream()
+                .anyMatch(key ->
+                        key.foreign() == null && key.index() == index.oid() && key.isDeferrable());
     }
 
     /// Returns the index under whose keys the rows are stored, or null.

@@ -13,10 +13,12 @@ import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.kind.ReplicaIdentityKind;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.kind.TriggerFiring;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.txn.Feature;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -38,6 +40,7 @@ final class RelationCodec {
     private RelationCodec() {}
 
     static void write(CatalogFieldWriter to, Relation relation) {
+        var identity = relation.replicaIdentity();
         to.number(relation.oid())
                 .number(relation.namespace())
                 .text(relation.name())
@@ -57,7 +60,11 @@ final class RelationCodec {
                 .texts(relation.options())
                 .number(relation.version())
                 .list(relation.references(), RelationCodec::reference)
-                .list(relation.triggers(), RelationCodec::trigger);
+                .list(relation.triggers(), RelationCodec::trigger)
+                .since(Feature.LOGICAL_REPLICATION)
+                .optional(
+                        identity.equals(ReplicaIdentity.DEFAULT) ? null : identity,
+                        RelationCodec::identity);
     }
 
     static Relation read(CatalogFieldReader from) {
@@ -81,7 +88,17 @@ final class RelationCodec {
                 from.texts(),
                 from.int64(),
                 from.list(RelationCodec::reference),
-                from.list(RelationCodec::trigger));
+                from.list(RelationCodec::trigger),
+                Objects.requireNonNullElse(
+                        from.optional(RelationCodec::identity), ReplicaIdentity.DEFAULT));
+    }
+
+    private static void identity(CatalogFieldWriter to, ReplicaIdentity identity) {
+        to.letter(identity.kind().letter()).number(identity.index());
+    }
+
+    private static ReplicaIdentity identity(CatalogFieldReader from) {
+        return new ReplicaIdentity(ReplicaIdentityKind.of(from.letter()), from.number());
     }
 
     private static void trigger(CatalogFieldWriter to, Trigger trigger) {

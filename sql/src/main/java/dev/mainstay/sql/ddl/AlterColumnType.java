@@ -90,6 +90,8 @@ final class AlterColumnType {
                         case ObjectDependencies.CLASS_RULE -> "by a view or rule";
                         case BuiltInObjects.CLASS_PROCEDURE -> "by a function or procedure";
                         case BuiltInObjects.CLASS_TRIGGER -> "in a trigger definition";
+                        case BuiltInObjects.CLASS_PUBLICATION_TABLE ->
+                                "by a publication WHERE clause";
                         default -> null;
                     };
             if (user != null) {

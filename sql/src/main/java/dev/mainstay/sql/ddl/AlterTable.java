@@ -97,6 +97,7 @@ final class AlterTable {
                                     || action instanceof AlterTableCmd.SetStatistics
                                     || action instanceof AlterTableCmd.SetStorage
                                     || action instanceof AlterTableCmd.ClusterOn
+                                    || action instanceof AlterTableCmd.ReplicaIdentity
                                     || action instanceof AlterTableCmd.ColumnOptions;
                 };
         if (!isFine) {
@@ -136,6 +137,7 @@ final class AlterTable {
             case AlterTableCmd.ClusterOn _ -> "CLUSTER ON";
             case AlterTableCmd.SetTableSpace _ -> "SET TABLESPACE";
             case AlterTableCmd.RelOptions _ -> "SET";
+            case AlterTableCmd.ReplicaIdentity _ -> "REPLICA IDENTITY";
             case AlterTableCmd.RowSecurity(var what) -> what;
             case AlterTableCmd.AddIdentity _ -> "ALTER COLUMN ... ADD IDENTITY";
             case AlterTableCmd.SetIdentity _ -> "ALTER COLUMN ... SET";

@@ -103,7 +103,14 @@ final class AlterTableState {
                     draft.options =
                             StorageParameters.ofRelation(draft.kind)
                                     .change(draft.options, options, isReset);
-            case AlterTableCmd.SetLogged(var isLogged) -> draft.isUnlogged = !isLogged;
+            case AlterTableCmd.SetLogged(var isLogged) -> {
+                if (!isLogged) {
+                    new ReplicaIdentityDdl(ddl, draft).checkMayBeUnlogged();
+                }
+                draft.isUnlogged = !isLogged;
+            }
+            case AlterTableCmd.ReplicaIdentity identity ->
+                    new ReplicaIdentityDdl(ddl, draft).set(identity);
             case AlterTableCmd.DropOids _ -> {}
             case AlterTableCmd.SwitchTrigger(var what, var name) ->
                     TriggerDdl.setFiring(draft, what, name);
@@ -295,6 +302,7 @@ final class AlterTableState {
                 && primary.parts().stream().anyMatch(part -> part.column() == column.number())) {
             throw DdlErrors.invalidTable("column \"" + column.name() + "\" is in a primary key");
         }
+        new ReplicaIdentityDdl(ddl, draft).checkMayBeNull(column);
         draft.change(column, changed -> changed.withNotNull(false));
     }
 

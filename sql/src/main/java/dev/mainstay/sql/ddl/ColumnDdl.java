@@ -109,6 +109,10 @@ final class ColumnDdl {
         checkNotSystem(name);
     }
 
+    static boolean isSystem(String name) {
+        return SYSTEM.contains(name);
+    }
+
     static void checkNotSystem(String name) {
         if (SYSTEM.contains(name)) {
             throw new SqlException(

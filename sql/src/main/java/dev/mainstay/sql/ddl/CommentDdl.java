@@ -81,6 +81,8 @@ final class CommentDdl {
                 ddl.permissions().checkOwner(extension);
                 yield new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, extension.oid(), 0);
             }
+            case PUBLICATION ->
+                    PublicationDdl.address(new PublicationDdl(ddl).owned(names.getFirst()));
             case DATABASE ->
                     new ObjectAddress(
                             BuiltInObjects.CLASS_DATABASE,

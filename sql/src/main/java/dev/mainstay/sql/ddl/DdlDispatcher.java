@@ -69,6 +69,8 @@ final class DdlDispatcher {
             case ObjectStmt.AlterFunctionStmt alter -> new CreateRoutine(ddl).run(alter);
             case ObjectStmt.ReturnStmt _ -> throw SqlException.unsupported("RETURN");
             case ObjectStmt.DoStmt _ -> throw SqlException.unsupported("DO");
+            case ObjectStmt.CreatePublicationStmt create -> new PublicationDdl(ddl).create(create);
+            case ObjectStmt.AlterPublicationStmt alter -> new PublicationDdl(ddl).alter(alter);
             case ObjectStmt.CreatedbStmt create -> new DatabaseDdl(ddl).create(create);
             case ObjectStmt.DropdbStmt drop -> new DatabaseDdl(ddl).drop(drop);
             case ObjectStmt.AlterDatabaseStmt alter -> new DatabaseDdl(ddl).alter(alter);

@@ -177,7 +177,7 @@ final class DdlPermissions {
             throw denied("permission denied to create extension \"" + name + "\"")
                     .withHint("Must be superuser to create this extension.");
         }
-        if (!createsInDatabase()) {
+        if (!createsInDatabase(user)) {
             throw denied("permission denied to create extension \"" + name + "\"")
                     .withHint(
                             "Must have CREATE privilege on current database to create this"
@@ -185,14 +185,18 @@ final class DdlPermissions {
         }
     }
 
-    void checkCreateSchema() {
-        if (!createsInDatabase()) {
+    void checkCreateInDatabase() {
+        checkCreateInDatabase(user.oid());
+    }
+
+    void checkCreateInDatabase(int role) {
+        if (!createsInDatabase(role(ddl, role))) {
             throw denied("permission denied for database " + ddl.view().currentDatabase().name());
         }
     }
 
-    private boolean createsInDatabase() {
-        return privileges(user)
+    private boolean createsInDatabase(Role role) {
+        return privileges(role)
                 .has(
                         RolePrivileges.database(ddl.view().currentDatabase()),
                         AclPrivilege.CREATE,
@@ -216,7 +220,7 @@ final class DdlPermissions {
     void checkNewSchemaOwner(int owner) {
         if (!user.isSuperuser()) {
             checkMember(owner);
-            checkCreateSchema();
+            checkCreateInDatabase();
         }
     }
 

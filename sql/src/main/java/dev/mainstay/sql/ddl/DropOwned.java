@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
@@ -74,6 +75,7 @@ final class DropOwned {
             case UserType t when roles.contains(t.owner()) ->
                     new ObjectAddress(BuiltInObjects.CLASS_TYPE, t.oid(), 0);
             case Routine f when roles.contains(f.owner()) -> ObjectDependencies.procedure(f.oid());
+            case Publication p when roles.contains(p.owner()) -> PublicationDdl.address(p);
             case Extension e when roles.contains(e.owner()) ->
                     new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, e.oid(), 0);
             default -> null;

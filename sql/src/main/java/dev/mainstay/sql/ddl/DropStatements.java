@@ -9,6 +9,7 @@ import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -64,6 +65,12 @@ final class DropStatements {
                 yield extension == null
                         ? absent(statement, ExtensionDdl.missing(name))
                         : new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, extension.oid(), 0);
+            }
+            case PUBLICATION -> {
+                var name = object.names().getFirst();
+                yield Publication.find(ddl.view(), name) == null
+                        ? missing(statement, object)
+                        : PublicationDdl.address(new PublicationDdl(ddl).owned(name));
             }
             case SCHEMA -> schema(statement, object.names().getFirst());
             case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE -> routine(statement, object);

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.AlterTableCmd;
-import dev.mainstay.sql.ast.ReplicaIdentityKind;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
@@ -33,11 +32,6 @@ final class InapplicableActions {
             case AlterTableCmd.RowSecurity(var what) -> {
                 if (!what.startsWith("DISABLE") && !what.startsWith("NO ")) {
                     throw SqlException.unsupported("ROW LEVEL SECURITY");
-                }
-            }
-            case AlterTableCmd.ReplicaIdentity identity -> {
-                if (identity.identityType() != ReplicaIdentityKind.DEFAULT) {
-                    throw SqlException.unsupported("REPLICA IDENTITY");
                 }
             }
             case AlterTableCmd.AddInherit _, AlterTableCmd.DropInherit _ ->

@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.PgDatabase;
+import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
@@ -150,7 +151,13 @@ final class ObjectLocks {
     void beforeDrop(CatalogObject object) {
         switch (object) {
             case Relation relation -> lock(relation, TableLockMode.ACCESS_EXCLUSIVE);
-            case Namespace _, Routine _, UserType _, Extension _, Role _, PgDatabase _ ->
+            case Namespace _,
+                    Routine _,
+                    UserType _,
+                    Extension _,
+                    Role _,
+                    PgDatabase _,
+                    Publication _ ->
                     lockExclusively(object);
             default -> {}
         }

@@ -12,6 +12,8 @@ import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.PgDatabase;
+import dev.mainstay.sql.catalog.Publication;
+import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
@@ -129,6 +131,13 @@ final class ObjectReferences {
             case UserType type -> role(type.owner());
             case Routine routine -> role(routine.owner());
             case Extension extension -> role(extension.owner());
+            case Publication publication -> role(publication.owner());
+            case PublicationMember member -> {
+                add(BuiltInObjects.CLASS_PUBLICATION, member.publication());
+                if (member.isSchema()) {
+                    add(BuiltInObjects.CLASS_NAMESPACE, member.object());
+                }
+            }
             case Namespace namespace -> role(namespace.owner());
             case Comment comment -> add(comment.catalog(), comment.object());
             case Grants grants -> {
@@ -212,6 +221,7 @@ final class ObjectReferences {
             case BuiltInObjects.CLASS_TYPE -> ofType(oid);
             case BuiltInObjects.CLASS_PROCEDURE -> catalog.routine(oid);
             case BuiltInObjects.CLASS_ROLE -> catalog.role(oid);
+            case BuiltInObjects.CLASS_PUBLICATION -> Publication.find(catalog, oid);
             case BuiltInObjects.CLASS_CONSTRAINT, BuiltInObjects.CLASS_TRIGGER -> tableOfRule(oid);
             default -> null;
         };

@@ -5,9 +5,10 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.DefaultGrants;
-import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.Publication;
+import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.catalog.UserType;
@@ -17,7 +18,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -219,35 +219,26 @@ final class ObjectRemoval {
                     column(node.object(), node.column());
                 }
             }
-            case BuiltInObjects.CLASS_TYPE -> {
-                var type = ddl.view().userType(node.object());
-                if (type != null) {
-                    ddl.drop(type);
-                }
-            }
-            case BuiltInObjects.CLASS_NAMESPACE -> {
-                var namespace = ddl.view().namespace(node.object());
-                if (namespace != null) {
-                    ddl.drop(namespace);
-                }
-            }
-            case BuiltInObjects.CLASS_EXTENSION -> {
-                for (var object : ddl.view().objects(CatalogPrefix.EXTENSION)) {
-                    if (object instanceof Extension extension && extension.oid() == node.object()) {
-                        ddl.drop(extension);
-                    }
-                }
-            }
-            case BuiltInObjects.CLASS_PROCEDURE -> {
-                var routine = ddl.view().routine(node.object());
-                if (routine != null) {
-                    ddl.drop(routine);
-                }
-            }
+            case BuiltInObjects.CLASS_TYPE -> dropIfPresent(ddl.view().userType(node.object()));
+            case BuiltInObjects.CLASS_NAMESPACE ->
+                    dropIfPresent(ddl.view().namespace(node.object()));
+            case BuiltInObjects.CLASS_EXTENSION ->
+                    dropIfPresent(ddl.view().extension(node.object()));
+            case BuiltInObjects.CLASS_PROCEDURE -> dropIfPresent(ddl.view().routine(node.object()));
+            case BuiltInObjects.CLASS_PUBLICATION ->
+                    dropIfPresent(Publication.find(ddl.view(), node.object()));
+            case BuiltInObjects.CLASS_PUBLICATION_TABLE, BuiltInObjects.CLASS_PUBLICATION_SCHEMA ->
+                    dropIfPresent(PublicationMember.find(ddl.view(), node.object()));
             case BuiltInObjects.CLASS_TRIGGER -> trigger(node.object());
             case BuiltInObjects.CLASS_CONSTRAINT -> constraint(node.object());
             case ObjectDependencies.CLASS_DEFAULT -> columnDefault(node.object());
             default -> {}
+        }
+    }
+
+    private void dropIfPresent(@Nullable CatalogObject object) {
+        if (object != null) {
+            ddl.drop(object);
         }
     }
 

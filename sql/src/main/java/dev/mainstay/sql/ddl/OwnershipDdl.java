@@ -13,6 +13,7 @@ import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.PgDatabase;
+import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
@@ -71,6 +72,8 @@ final class OwnershipDdl {
                                 owned,
                                 "owner of ",
                                 new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, e.oid(), 0));
+                case Publication p when p.owner() == role ->
+                        add(catalog, owned, "owner of ", PublicationDdl.address(p));
                 case Relation r when r.owner() == role ->
                         add(catalog, owned, "owner of ", ObjectDependencies.relation(r.oid(), 0));
                 case Namespace n when n.owner() == role ->
@@ -150,6 +153,10 @@ final class OwnershipDdl {
         }
         if (statement.objectType() == ObjectType.DATABASE) {
             new DatabaseDdl(ddl).changeOwner(names.getFirst(), owner);
+            return;
+        }
+        if (statement.objectType() == ObjectType.PUBLICATION) {
+            new PublicationDdl(ddl).changeOwner(names.getFirst(), owner);
             return;
         }
         var written = statement.object().type();
@@ -235,6 +242,8 @@ final class OwnershipDdl {
                 case PgDatabase d when d.owner() == from -> ddl.put(d.with(d.name(), to));
                 case Extension e when e.owner() == from ->
                         ddl.put(new Extension(e.oid(), e.name(), e.namespace(), to, e.version()));
+                case Publication p when p.owner() == from ->
+                        new PublicationDdl(ddl).changeOwner(p.name(), to);
                 case UserType t when t.owner() == from -> ddl.put(withOwner(t, to));
                 case Routine f when f.owner() == from -> new AlterRoutine(ddl).changeOwner(f, to);
                 default -> {}

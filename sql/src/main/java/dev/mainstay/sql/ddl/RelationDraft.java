@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Relation.Sequence;
 import dev.mainstay.sql.catalog.Relation.Trigger;
+import dev.mainstay.sql.catalog.ReplicaIdentity;
 import dev.mainstay.sql.kind.RelationKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,6 +38,7 @@ final class RelationDraft {
     boolean isUnlogged;
     boolean isPopulated = true;
     Map<String, String> options = new LinkedHashMap<>();
+    ReplicaIdentity replicaIdentity = ReplicaIdentity.DEFAULT;
     private final long version;
 
     /// Starts a new relation.
@@ -69,6 +71,7 @@ final class RelationDraft {
         isUnlogged = relation.isUnlogged();
         isPopulated = relation.isPopulated();
         options.putAll(relation.options());
+        replicaIdentity = relation.replicaIdentity();
         version = relation.version();
     }
 
@@ -93,7 +96,8 @@ final class RelationDraft {
                 Map.copyOf(options),
                 version + 1,
                 List.copyOf(references),
-                List.copyOf(triggers));
+                List.copyOf(triggers),
+                replicaIdentity);
     }
 
     @Nullable Column column(String wanted) {

@@ -53,6 +53,7 @@ final class RenameDdl {
             case TRIGGER -> trigger(statement);
             case FUNCTION, PROCEDURE, ROUTINE ->
                     new AlterRoutine(ddl).rename(statement.renameType(), object(statement), name);
+            case PUBLICATION -> new PublicationDdl(ddl).rename(name(statement), name);
             case DATABASE -> new DatabaseDdl(ddl).rename(name(statement), name);
             case TABLE, VIEW, MATVIEW, SEQUENCE, INDEX, FOREIGN_TABLE -> relation(statement);
             default ->
@@ -210,7 +211,7 @@ final class RenameDdl {
             throw DdlErrors.noSchema(old);
         }
         ddl.permissions().checkOwner(namespace);
-        ddl.permissions().checkCreateSchema();
+        ddl.permissions().checkCreateInDatabase();
         if (BuiltInObjects.isFixed(namespace.oid())) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE,

@@ -30,7 +30,7 @@ final class SchemaDdl {
             var known = ddl.view().role(owner);
             name = known == null ? "" : known.name();
         }
-        ddl.permissions().checkCreateSchema();
+        ddl.permissions().checkCreateInDatabase();
         ddl.permissions().checkMember(owner);
         if (name.startsWith("pg_")) {
             throw new SqlException(

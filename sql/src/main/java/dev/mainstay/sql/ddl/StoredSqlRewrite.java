@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Index;
@@ -39,6 +40,8 @@ final class StoredSqlRewrite {
     private final List<DomainTextRewrite> domains = new ArrayList<>();
     private final List<RoutineTextRewrite> routines = new ArrayList<>();
 
+    private final Map<Integer, Expr> rowFilters = new HashMap<>();
+
     /// One relation's analyzed SQL, keyed by [Relation.Reference#dependent]. An index's expressions
     /// come in their order, its predicate last.
     private record Texts(List<Query> definition, Map<Integer, List<Expr>> expressions) {}
@@ -69,6 +72,7 @@ final class StoredSqlRewrite {
         // Types and routines of older builds do not list all that they use.
         var users = new LinkedHashSet<>(catalog.objects(CatalogPrefix.TYPE));
         users.addAll(catalog.routines());
+        users.addAll(catalog.objects(CatalogPrefix.PUBLICATION_MEMBER));
         named.forEach(each -> users.addAll(catalog.relationsMentioning(each)));
         return new StoredSqlRewrite(ddl, 0, false, users);
     }
@@ -106,6 +110,7 @@ final class StoredSqlRewrite {
                 routines.add(new RoutineTextRewrite(ddl, routine));
             }
         }
+        candidates.forEach(this::readRowFilter);
         for (var object : candidates) {
             if (!(object instanceof Relation relation)) {
                 continue;
@@ -156,6 +161,25 @@ final class StoredSqlRewrite {
 
     private Analyzer analyzer() {
         return Analyzer.forDefinitions(ddl.analyzer());
+    }
+
+    private void readRowFilter(CatalogObject object) {
+        if (object instanceof PublicationMember member && member.rowFilter() != null) {
+            var table = Objects.requireNonNull(before.relation(member.object()));
+            rowFilters.put(
+                    member.oid(),
+                    read(member.rowFilter(), table, DdlExpressionKind.PUBLICATION_WHERE));
+        }
+    }
+
+    private void writeRowFilter(int oid, Expr filter) {
+        var member = PublicationMember.find(ddl.view(), oid);
+        if (member != null) {
+            var text = deparser().expression(filter, ddl.view().relation(member.object()));
+            if (!text.equals(member.rowFilter())) {
+                ddl.put(member.withRowFilter(text));
+            }
+        }
     }
 
     private Texts read(Relation relation) {
@@ -227,6 +251,7 @@ final class StoredSqlRewrite {
                 ddl.put(written);
             }
         }
+        rowFilters.forEach(this::writeRowFilter);
         texts.forEach((oid, known) -> {
             var relation = ddl.view().relation(oid);
             if (relation != null) {

@@ -170,7 +170,11 @@ final class StoredSqlWriter {
                 SqlState.DATATYPE_MISMATCH,
                 "argument of %s must be type boolean, not type %s"
                         .formatted(
-                                kind == DdlExpressionKind.CHECK ? "CHECK" : "WHERE",
+                                switch (kind) {
+                                    case CHECK -> "CHECK";
+                                    case PUBLICATION_WHERE -> "PUBLICATION WHERE";
+                                    default -> "WHERE";
+                                },
                                 typeName(expression.type())));
     }
 

@@ -22,6 +22,8 @@
 ///   [RoutineSignatures], [StandardBody], [TriggerDdl], [TransitionTables].
 /// - Other objects: [ViewDdl], [SequenceDdl], [SequenceOptions], [TypeDdl], [DomainDdl],
 ///   [SchemaDdl], [ExtensionDdl], [CommentDdl], [AlterSystem], [StoredSettings].
+/// - Publications: [PublicationDdl], [PublicationMemberDdl], [RowFilterAnalysis],
+///   [ReplicaIdentityDdl].
 /// - Databases: [DatabaseDdl], [DatabaseOptions], [DatabaseCopy].
 /// - Roles and privileges: [RoleDdl], [RolePermissions], [GrantDdl], [GrantList], [OwnerGrants],
 ///   [OwnershipDdl].

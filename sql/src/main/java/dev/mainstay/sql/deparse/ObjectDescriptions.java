@@ -4,6 +4,8 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.Publication;
+import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.function.ProcedureCatalog;
@@ -42,6 +44,9 @@ public final class ObjectDescriptions {
             case ObjectDependencies.CLASS_RULE -> rule(oid);
             case BuiltInObjects.CLASS_PROCEDURE -> procedure(oid);
             case BuiltInObjects.CLASS_EXTENSION -> "extension " + extension(oid);
+            case BuiltInObjects.CLASS_PUBLICATION -> publication(oid);
+            case BuiltInObjects.CLASS_PUBLICATION_TABLE, BuiltInObjects.CLASS_PUBLICATION_SCHEMA ->
+                    publicationMember(oid);
             default -> "object " + Integer.toUnsignedString(oid);
         };
     }
@@ -131,6 +136,24 @@ public final class ObjectDescriptions {
             }
         }
         return Integer.toUnsignedString(oid);
+    }
+
+    private String publication(int oid) {
+        var publication = Publication.find(catalog, oid);
+        return "publication " + (publication == null ? oid : publication.name());
+    }
+
+    private String publicationMember(int oid) {
+        var member = PublicationMember.find(catalog, oid);
+        if (member == null) {
+            return "object " + Integer.toUnsignedString(oid);
+        }
+        return "publication of %s in %s"
+                .formatted(
+                        member.isSchema()
+                                ? "schema " + names.schema(member.object())
+                                : relation(member.object()),
+                        publication(member.publication()));
     }
 
     private String procedure(int oid) {

@@ -47,6 +47,7 @@ final class AlterParser {
             case TABLE, VIEW, MATVIEW, INDEX, SEQUENCE, FOREIGN_TABLE ->
                     AlterTableParser.read(t, kind);
             case FUNCTION, PROCEDURE, ROUTINE -> RoutineParser.alter(t, kind);
+            case PUBLICATION -> PublicationParser.alter(t);
             case TYPE -> TypeParser.alter(t);
             case DOMAIN -> TypeParser.alterDomain(t);
             default -> named(t, kind, from);

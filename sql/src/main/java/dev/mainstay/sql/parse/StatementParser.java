@@ -215,6 +215,7 @@ final class StatementParser {
             case DOMAIN -> TypeParser.createDomain(t);
             case ROLE, GROUP -> RoleParser.create(t);
             case USER -> t.peek(1) == MAPPING ? null : RoleParser.create(t);
+            case PUBLICATION -> PublicationParser.create(t);
             case DATABASE -> DatabaseParser.create(t);
             case EXTENSION -> DatabaseParser.createExtension(t);
             default -> null;

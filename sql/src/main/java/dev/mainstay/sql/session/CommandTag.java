@@ -89,6 +89,8 @@ final class CommandTag {
             case ObjectStmt.AlterFunctionStmt alter -> "ALTER " + alter.objtype().keywords();
             case ObjectStmt.DoStmt _ -> "DO";
             case ObjectStmt.CreateExtensionStmt _ -> "CREATE EXTENSION";
+            case ObjectStmt.CreatePublicationStmt _ -> "CREATE PUBLICATION";
+            case ObjectStmt.AlterPublicationStmt _ -> "ALTER PUBLICATION";
             case ObjectStmt.CreatedbStmt _ -> "CREATE DATABASE";
             case ObjectStmt.DropdbStmt _ -> "DROP DATABASE";
             case ObjectStmt.AlterDatabaseStmt _, ObjectStmt.AlterDatabaseSetStmt _ ->

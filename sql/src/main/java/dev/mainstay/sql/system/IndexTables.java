@@ -43,9 +43,6 @@ final class IndexTables {
                         .map(Part::expression)
                         .filter(Objects::nonNull)
                         .collect(Collectors.joining(", "));
-        boolean isImmediate =
-                table.constraints().stream()
-                        .noneMatch(c -> c.index() == index.oid() && c.isDeferrable());
         request.add(
                 new SystemRowBuilder(21)
                         .oid(index.oid())
@@ -56,13 +53,13 @@ final class IndexTables {
                         .flag(!index.areNullsDistinct())
                         .flag(index.isPrimary())
                         .flag(false)
-                        .flag(isImmediate)
+                        .flag(!table.isDeferrable(index))
                         .flag(false)
                         .flag(index.isValid())
                         .flag(false)
                         .flag(index.isReady())
                         .flag(true)
-                        .flag(false)
+                        .flag(table.replicaIdentity().index() == index.oid())
                         .int2Vector(keys)
                         .oidVector(index.parts().stream().map(Part::collation).toList())
                         .oidVector(index.parts().stream().map(Part::operatorClass).toList())

@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.DerivedOids;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Constraint;
@@ -78,6 +79,7 @@ public final class ObjectDependencies {
             case UserType type -> add(type);
             case Routine routine -> add(routine);
             case Extension extension -> add(extension);
+            case PublicationMember member -> add(member);
             default -> {}
         }
     }
@@ -122,6 +124,26 @@ public final class ObjectDependencies {
                     new ObjectAddress(BuiltInObjects.CLASS_PROCEDURE, function, 0),
                     self,
                     DependencyType.EXTENSION);
+        }
+    }
+
+    private void add(PublicationMember member) {
+        var self = member.address();
+        int kind =
+                member.isSchema() ? BuiltInObjects.CLASS_NAMESPACE : BuiltInObjects.CLASS_RELATION;
+        add(
+                self,
+                new ObjectAddress(BuiltInObjects.CLASS_PUBLICATION, member.publication(), 0),
+                DependencyType.AUTO);
+        add(self, new ObjectAddress(kind, member.object(), 0), DependencyType.AUTO);
+        for (var used : member.references()) {
+            add(
+                    self,
+                    new ObjectAddress(used.catalog(), used.object(), used.column()),
+                    DependencyType.NORMAL);
+        }
+        for (int column : member.columns()) {
+            add(self, relation(member.object(), column), DependencyType.NORMAL);
         }
     }
 

@@ -100,7 +100,10 @@ final class RelationTables {
                         .flag(false)
                         .flag(false)
                         .flag(relation.isPopulated())
-                        .letter(hasRows && !isSystem ? 'd' : 'n')
+                        .letter(
+                                hasRows && !isSystem
+                                        ? relation.replicaIdentity().kind().letter()
+                                        : 'n')
                         .flag(false)
                         .oid(0)
                         .oid(hasRows ? 3 : 0)

@@ -80,6 +80,7 @@ public final class SystemCatalog implements SystemTables {
         tables.put("pg_settings", ServerTables::settings);
         tables.put("pg_timezone_abbrevs", ServerTables::timeZoneAbbreviations);
         tables.put("pg_timezone_names", ServerTables::timeZones);
+        PublicationTables.addTo(tables);
         ClusterTables.addTo(tables);
         for (var name :
                 new String[] {

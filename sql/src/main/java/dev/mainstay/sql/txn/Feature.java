@@ -39,6 +39,9 @@ public enum Feature {
 
     /// Stored descriptors of databases, and the keys and locks of any database but the first.
     DATABASES(3, "more than one database"),
+
+    /// Publications, replica identities, slots for `pgoutput`, and subscriptions.
+    LOGICAL_REPLICATION(3, "logical replication"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

@@ -14,8 +14,10 @@ public final class CatalogPrefix {
     public static final byte DATABASE = 'b';
     public static final byte COMMENT = 'd';
     public static final byte ROUTINE = 'f';
+    public static final byte PUBLICATION_MEMBER = 'k';
     public static final byte ROLE_MEMBERSHIP = 'm';
     public static final byte SCHEMA = 'n';
+    public static final byte PUBLICATION = 'o';
     public static final byte DEFAULT_GRANTS = 'p';
     public static final byte STATISTICS = 'q';
     public static final byte RELATION = 'r';

@@ -1,9 +1,0 @@
-package dev.mainstay.sql.ast;
-
-/// The argument of ALTER TABLE … REPLICA IDENTITY.
-public enum ReplicaIdentityKind {
-    DEFAULT,
-    NOTHING,
-    FULL,
-    INDEX
-}

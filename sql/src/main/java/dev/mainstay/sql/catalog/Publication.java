@@ -1,0 +1,106 @@
+package dev.mainstay.sql.catalog;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A row of `pg_publication`. Its tables and schemas are [PublicationMember]s.
+///
+/// @param isViaRoot `publish_via_partition_root`, which changes nothing without partitions
+public record Publication(
+        int oid,
+        String name,
+        int owner,
+        boolean isForAllTables,
+        Set<Action> actions,
+        boolean isViaRoot)
+        implements CatalogObject {
+    /// A kind of change that the option `publish` can name.
+    public enum Action {
+        INSERT,
+        UPDATE,
+        DELETE,
+        TRUNCATE
+    }
+
+    public Publication {
+        actions = Set.copyOf(actions);
+    }
+
+    @Override
+    public Key key() {
+        return CatalogKeys.object(CatalogPrefix.PUBLICATION, oid);
+    }
+
+    /// Returns the database's publications, oldest first.
+    public static List<Publication> all(CatalogView catalog) {
+        return catalog.objects(CatalogPrefix.PUBLICATION).stream()
+                .map(Publication.class::cast)
+                .toList();
+    }
+
+    public static @Nullable Publication find(CatalogView catalog, int oid) {
+        return (Publication) catalog.object(CatalogKeys.object(CatalogPrefix.PUBLICATION, oid));
+    }
+
+    public static @Nullable Publication find(CatalogView catalog, String name) {
+        return all(catalog).stream().filter(one -> one.name.equals(name)).findAny().orElse(null);
+    }
+
+    /// Returns a publication, or throws 42704.
+    public static Publication require(CatalogView catalog, String name) {
+        var publication = find(catalog, name);
+        if (publication == null) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_OBJECT, "publication \"" + name + "\" does not exist");
+        }
+        return publication;
+    }
+
+    /// Returns whether a relation is a user's permanent table. No other can be published.
+    public static boolean isPublishable(Relation relation) {
+        return relation.kind() == RelationKind.TABLE
+                && relation.session() == 0
+                && !relation.isUnlogged()
+                && Integer.compareUnsigned(relation.oid(), CatalogKeys.FIRST_OID) >= 0;
+    }
+
+    public Publication with(String newName, int newOwner) {
+        return new Publication(oid, newName, newOwner, isForAllTables, actions, isViaRoot);
+    }
+
+    /// Returns the tables and schemas that the publication lists, oldest first.
+    public List<PublicationMember> members(CatalogView catalog) {
+        return catalog.mentioning(oid).stream()
+                .filter(PublicationMember.class::isInstance)
+                .map(PublicationMember.class::cast)
+                .sorted(Comparator.comparingInt(PublicationMember::oid))
+                .toList();
+    }
+
+    /// Returns the member for the table or schema with this oid, or null.
+    public @Nullable PublicationMember member(CatalogView catalog, int object) {
+        return (PublicationMember) catalog.object(PublicationMember.key(oid, object));
+    }
+
+    /// Returns whether the publication covers a table: by its name, by its schema, or as one of all
+    /// tables.
+    public boolean covers(CatalogView catalog, Relation table) {
+        return isPublishable(table)
+                && (isForAllTables
+                        || member(catalog, table.oid()) != null
+                        || member(catalog, table.namespace()) != null);
+    }
+
+    /// Returns the member whose column list and row filter apply to a table. Returns null if the
+    /// table is not listed, or is published whole with its schema.
+    public @Nullable PublicationMember restriction(CatalogView catalog, Relation table) {
+        return member(catalog, table.namespace()) == null ? member(catalog, table.oid()) : null;
+    }
+}
