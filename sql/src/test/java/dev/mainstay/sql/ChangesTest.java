@@ -8,6 +8,7 @@ import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -16,7 +17,8 @@ import org.junit.jupiter.api.Test;
 /// `ha.changes` as a client sees it.
 class ChangesTest {
 
-    private final TransactionManager transactions = MemoryReplica.database();
+    private final MemoryReplica replica = new MemoryReplica();
+    private final TransactionManager transactions = replica.newDatabase();
     private final Sessions sessions =
             new Sessions(
                     transactions,
@@ -105,6 +107,60 @@ class ChangesTest {
                         DROP|t||
                         INSERT|t||{0}
                         """);
+    }
+
+    /// Gives a table one value of so many bytes, and drops it. Returns the revision after that.
+    private long fillAndDrop(String table, int bytes) {
+
+        ask("insert into %s values (repeat('x', %d))".formatted(table, bytes));
+        ask("drop table " + table);
+        try (var view = replica.open()) {
+            return view.position().revision();
+        }
+    }
+
+    private void deleteDropped(long floor, long bytesMax) {
+        new RetainedRanges(transactions).release(floor, bytesMax);
+        while (transactions.deleteGarbage()) {}
+    }
+
+    private String insertedLength(String after, String table) {
+        return ask(
+                "select length(new_values[1]) from ha.changes('%s', '{public.%s}') where operation = 'INSERT'"
+                        .formatted(after, table));
+    }
+
+    @Test
+    void droppedRows_stayUntilTheFloorPassesTheirDrop_andThenTheirReaderFails() {
+        ask("create table a (a text); create table b (a text)");
+        var begin = position();
+        long first = fillAndDrop("a", 20_000);
+        fillAndDrop("b", 20_000);
+
+        deleteDropped(first - 1, Long.MAX_VALUE);
+        assertThat(insertedLength(begin, "a")).startsWith("20000");
+
+        deleteDropped(first, Long.MAX_VALUE);
+        assertThat(insertedLength(begin, "a")).contains("72000");
+        assertThat(insertedLength(begin, "b")).startsWith("20000");
+    }
+
+    @Test
+    void droppedRows_beyondTheSizeLimit_goOversizedFirstAndThenOldestFirst() {
+        replica.setSized();
+        ask("create table a (a text); create table b (a text); create table huge (a text)");
+        var begin = position();
+        fillAndDrop("a", 3_000);
+        fillAndDrop("b", 3_000);
+        fillAndDrop("huge", 100_000);
+
+        deleteDropped(0, 10_000);
+        assertThat(insertedLength(begin, "huge")).contains("72000");
+        assertThat(insertedLength(begin, "a")).startsWith("3000");
+
+        deleteDropped(0, 5_000);
+        assertThat(insertedLength(begin, "a")).contains("72000");
+        assertThat(insertedLength(begin, "b")).startsWith("3000");
     }
 
     @Test

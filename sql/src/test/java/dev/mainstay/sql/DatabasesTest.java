@@ -10,6 +10,7 @@ import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,6 +139,7 @@ class DatabasesTest {
         assertThat(ask(a, "table v")).isEqualTo("5|");
         leave(a);
         ask(postgres, "drop database a");
+        new RetainedRanges(transactions).release(Long.MAX_VALUE, 0);
         while (transactions.deleteGarbage()) {}
 
         assertThat(ask(b, "table v")).isEqualTo("51|160000");
@@ -209,6 +211,7 @@ class DatabasesTest {
         ask(missed, "revoke all on schema public from public");
 
         ask(postgres, "drop database a");
+        new RetainedRanges(transactions).release(Long.MAX_VALUE, 0);
         while (transactions.deleteGarbage()) {}
 
         assertThat(storedKeys('c') + storedKeys('t')).isZero();

@@ -10,6 +10,7 @@ import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -67,6 +68,7 @@ class LargeValuesTest {
 
     /// Returns the keys of the stored chunks, after the leader has deleted its garbage.
     private List<String> chunks() {
+        new RetainedRanges(transactions).release(Long.MAX_VALUE, 0);
         while (transactions.deleteGarbage()) {}
         var keys = new ArrayList<String>();
         try (var view = replica.open();

@@ -4,6 +4,7 @@ import dev.mainstay.consensus.Footprint;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.KvOp;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.util.List;
 import java.util.Objects;
@@ -39,7 +40,10 @@ public final class CommandFootprints {
         return switch (command) {
             case Command.KvTxn txn -> of(puts(txn.success()) || puts(txn.failure()));
             // A staged transaction is judged by its own writes: its parts were already admitted.
-            case Command.Commit commit when commit.writes().isEmpty() && commit.parts() == 0 ->
+            case Command.Commit commit
+                    when commit.parts() == 0
+                            && commit.writes().stream()
+                                    .allMatch(CommandFootprints::isRangeMarker) ->
                     Footprint.FREES;
             case Command.Commit commit -> of(adds(commit.writes()));
             case Command.Stage part -> of(adds(part.writes()));
@@ -66,6 +70,14 @@ public final class CommandFootprints {
                     Command.Purge _ ->
                     Footprint.FREES;
         };
+    }
+
+    /// Returns whether a write only moves the rows of a dropped table towards their deletion.
+    private static boolean isRangeMarker(Command.Write write) {
+        var key = write.key().bytes();
+        return key.length > 1
+                && key[0] == Keyspace.CATALOG
+                && (key[1] == CatalogPrefix.DEAD_RANGE || key[1] == CatalogPrefix.RETAINED_RANGE);
     }
 
     private static Footprint of(boolean puts) {

@@ -94,6 +94,17 @@ public interface Gateway {
     /// Returns whether this node refuses writes because its disk is nearly full.
     boolean isDiskFull();
 
+    /// What the leader may keep of the rows of dropped tables.
+    ///
+    /// @param floor no reader needs what was dropped at or before this revision
+    /// @param bytes the part of the history's size limit that such rows may take
+    record DroppedRowLimits(long floor, long bytes) {}
+
+    /// Counts so many bytes of dropped rows as history, and returns their limits.
+    default DroppedRowLimits limitDroppedRows(long bytes) {
+        return new DroppedRowLimits(0, Long.MAX_VALUE);
+    }
+
     /// Returns whether this node is still catching up after its start, see [CatchUpCheck].
     default boolean isStarting() {
         return false;

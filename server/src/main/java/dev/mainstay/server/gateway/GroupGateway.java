@@ -77,7 +77,8 @@ public final class GroupGateway implements Gateway {
             GroupLeases leases,
             GroupMembers members,
             ReadBarriers reads,
-            CatchUpCheck catchUp) {}
+            CatchUpCheck catchUp,
+            Retention retention) {}
 
     private final Settings settings;
     private final Threads threads;
@@ -152,10 +153,6 @@ public final class GroupGateway implements Gateway {
                         this::membership,
                         () -> stalenessMillis() >= 0,
                         System::nanoTime);
-        parts = new Parts(dependencies, leases, members, reads, catchUp);
-        leadership.setMembers(log.membership());
-        leadership.setLeader(log.status().leader());
-        pending.routeBy(new LogOrLeader(log.status().self(), log, leadership, dependencies.remote));
         var retention =
                 new Retention(
                         settings.retention,
@@ -164,6 +161,10 @@ public final class GroupGateway implements Gateway {
                         dependencies.isDiskFull,
                         ids,
                         this::writeQuietly);
+        parts = new Parts(dependencies, leases, members, reads, catchUp, retention);
+        leadership.setMembers(log.membership());
+        leadership.setLeader(log.status().leader());
+        pending.routeBy(new LogOrLeader(log.status().self(), log, leadership, dependencies.remote));
         scheduler.every(LEASE_TICK_MILLIS, () -> expire(leases));
         scheduler.every(settings.freshness.toMillis() * FRESHNESS_AT_REST, freshness::renew);
         scheduler.every(
@@ -365,6 +366,11 @@ public final class GroupGateway implements Gateway {
     @Override
     public GroupMembers members() {
         return parts().members;
+    }
+
+    @Override
+    public DroppedRowLimits limitDroppedRows(long bytes) {
+        return parts().retention.limitDroppedRows(bytes);
     }
 
     @Override

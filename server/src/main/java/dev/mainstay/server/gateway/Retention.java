@@ -63,6 +63,14 @@ final class Retention {
     /// The position at which the newest revision was first seen.
     private Position revised = Position.EMPTY;
 
+    /// The size of the rows of dropped tables. Volatile: written by SQL's upkeep.
+    private volatile long droppedBytes;
+
+    /// The revision up to which neither age nor a slot keeps history. Unlike the history floor it
+    /// passes the recent bound, and unlike the floor of etcd's keys no client raises it. Volatile:
+    /// written by [#enforce].
+    private volatile long neededFloor;
+
     /// @param firstMicros when the state that this process started with had last changed
     Retention(
             GroupGateway.RetentionLimits limits,
@@ -104,14 +112,30 @@ final class Retention {
         }
     }
 
+    /// See [Gateway#limitDroppedRows]. Dropped rows get what old versions leave of the size limit,
+    /// but at least half of it, so that a DROP can be undone on a busy cluster too. Any thread.
+    Gateway.DroppedRowLimits limitDroppedRows(long bytes) {
+        droppedBytes = bytes;
+        long limit = limits.historyBytes();
+        long room =
+                limit == 0
+                        ? Long.MAX_VALUE
+                        : Math.max(limit / 2, limit - store.get().historyBytes());
+        return new Gateway.DroppedRowLimits(neededFloor, isDiskFull.getAsBoolean() ? 0 : room);
+    }
+
     private void raiseHistory(Store now, ReadView view, long nowMicros) {
         // The floor of all keys but etcd's cannot pass this revision.
         long bound = now.recentBound();
         long kv = view.kvFloor();
         long floor = historyFloor(now, nowMicros, kv, Math.min(bound, view.historyFloor()));
         // Replication slots override the age limit, but not the size limits.
-        floor = Math.min(floor, slotsFloor(view));
-        if (limits.historyBytes() > 0 && now.historyBytes() > limits.historyBytes()) {
+        long slots = slotsFloor(view);
+        floor = Math.min(floor, slots);
+        long aged = revisionBefore(now, nowMicros, micros(limits.history()), history);
+        neededFloor = Math.max(view.historyFloor(), Math.min(aged, slots));
+        long bytes = now.historyBytes() + Math.min(droppedBytes, limits.historyBytes() / 2);
+        if (limits.historyBytes() > 0 && bytes > limits.historyBytes()) {
             // Drop a tenth of the history at a time, until it fits.
             long revisions = view.position().revision() - view.historyFloor();
             floor = Math.max(floor, Math.min(bound, view.historyFloor() + (revisions + 9) / 10));

@@ -33,6 +33,7 @@ import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Recency;
+import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.io.IOException;
@@ -94,6 +95,7 @@ public final class SqlServer implements AutoCloseable {
     private @Nullable Thread indexBuilder;
 
     private final AutoAnalyzeWorker autoAnalyze;
+    private final RetainedRanges retained;
 
     private SqlServer(
             Gateway gateway,
@@ -122,6 +124,7 @@ public final class SqlServer implements AutoCloseable {
         this.autoAnalyze = new AutoAnalyzeWorker(autoAnalyze);
         this.port = port;
         this.rules = rules;
+        retained = new RetainedRanges(transactions);
         indexUpgrade = new IndexUpgrade(transactions, sessions, new DiscardingClient());
     }
 
@@ -375,6 +378,12 @@ public final class SqlServer implements AutoCloseable {
     }
 
     private void deleteDroppedData() {
+        if (retained.isDue()) {
+            var limits = gateway.limitDroppedRows(retained.bytes());
+            // Dropped rows take no more of the disk than they leave free.
+            long room = Math.max(0, (TempFile.spareBytes() + retained.bytes()) / 2);
+            retained.release(limits.floor(), Math.min(limits.bytes(), room));
+        }
         long begun = System.nanoTime();
         long piece = begun;
         while (transactions.deleteGarbage()) {

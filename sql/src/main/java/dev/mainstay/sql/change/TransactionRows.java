@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.DeadRanges;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
@@ -27,7 +28,7 @@ final class TransactionRows {
 
     private final TableChanges changes;
     private final TableFilter wanted;
-    private final CatalogView present;
+
     private final Consumer<Object> to;
 
     private final CatalogView before;
@@ -58,7 +59,7 @@ final class TransactionRows {
             Consumer<Object> to) {
         this.changes = changes;
         this.wanted = wanted;
-        this.present = present;
+
         this.to = to;
         then = changes.catalogs.at(view, first.revision(), present);
         before =
@@ -122,7 +123,7 @@ final class TransactionRows {
             Key key) {
         bytes += ROW_BYTES + (old == null ? 0 : old.value().length);
         bytes += now == null ? 0 : now.value().length;
-        LargeValue.Chunks chunks = chunk -> chunk(view, chunk);
+        LargeValue.Chunks chunks = chunk -> chunk(view, chunk, table);
         to.accept(
                 ChangeRow.of(
                         part,
@@ -133,13 +134,22 @@ final class TransactionRows {
     }
 
     /// Reads a chunk of a large value, even if the chunk has been deleted since.
-    private @Nullable ByteBuffer chunk(ReadView view, byte[] key) {
+    private @Nullable ByteBuffer chunk(ReadView view, byte[] key, ChangeFormat table) {
         var version = view.history().firstWrittenAfter(Key.wrap(key), 0);
         if (version == null) {
+            refusePurged(table);
             return null;
         }
         bytes += version.value().length;
         return ByteBuffer.wrap(version.value());
+    }
+
+    /// Fails because a table's rows have been deleted. During an upgrade every DROP deletes them at
+    /// once, so the reader then gets changes without values instead.
+    private void refusePurged(ChangeFormat table) {
+        if (changes.transactions.store().allows(Feature.RETAINED_RANGES)) {
+            throw DeadRanges.purged(table.name.table());
+        }
     }
 
     private @Nullable ChangeFormat wanted(int storage) {
@@ -162,6 +172,9 @@ final class TransactionRows {
         boolean isNew = touched.previous() == 0;
         var old = isNew ? null : history.ended(key, part.revision());
         var now = touched.isPut() ? history.written(key, part.revision()) : null;
+        if (touched.isPut() && now == null) {
+            refusePurged(form);
+        }
         add(
                 view,
                 part,
@@ -199,9 +212,8 @@ final class TransactionRows {
         // Among intents, the load's marker precedes the table's descriptor.
         table(part, Key.wrap(DatabaseKeys.descriptor(then.databaseOid(), table.oid())));
         whole.add(storage);
-        long newest = view.position().revision();
-        var today = changes.catalogs.at(view, newest, present).relation(table.oid());
-        if (today == null || today.storage() != storage) {
+        if (DeadRanges.isPurged(view, range, part.revision())) {
+            refusePurged(form);
             add(part, "INSERT", form);
             return true;
         }

@@ -172,7 +172,7 @@ final class DatabaseDdl {
     private void dropRows(PgDatabase database, Relation relation) {
         ddl.context.transaction().tables().lockExclusivelyIn(database.oid(), relation.oid());
         for (int storage : relation.storages()) {
-            ddl.rewrite().discard(ddl.rewriteContext(), storage);
+            ddl.rewrite().discard(ddl.rewriteContext(), storage, false);
         }
     }
 

@@ -99,6 +99,11 @@ final class DdlStatement {
         return editor.newOid();
     }
 
+    /// Gives up a storage of a relation. Only a temporary relation keeps no history.
+    void discard(Relation relation, int storage) {
+        rewrite().discard(rewriteContext(), storage, relation.session() == 0);
+    }
+
     TableRewrite rewrite() {
         return context.rewrite();
     }

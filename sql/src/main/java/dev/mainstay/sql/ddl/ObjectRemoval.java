@@ -255,7 +255,7 @@ final class ObjectRemoval {
             ddl.drop(new TableStatistics(oid, 0, 0, List.of()));
         }
         for (int storage : relation.storages()) {
-            ddl.rewrite().discard(ddl.rewriteContext(), storage);
+            ddl.discard(relation, storage);
         }
     }
 
@@ -275,7 +275,7 @@ final class ObjectRemoval {
                 draft.indexes.remove(index);
                 draft.refer(oid, List.of());
                 if (!index.holdsRows()) {
-                    ddl.rewrite().discard(ddl.rewriteContext(), index.storage());
+                    ddl.discard(draft.build(), index.storage());
                 }
             }
         }

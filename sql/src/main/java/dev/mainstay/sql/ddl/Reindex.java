@@ -93,7 +93,7 @@ final class Reindex {
         for (var index : wrong) {
             var renumbered = after.indexes().get(table.indexes().indexOf(index));
             ddl.fill(after, renumbered, "REINDEX");
-            ddl.rewrite().discard(ddl.rewriteContext(), index.storage());
+            ddl.discard(table, index.storage());
         }
     }
 }

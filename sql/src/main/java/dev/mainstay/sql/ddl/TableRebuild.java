@@ -38,10 +38,10 @@ final class TableRebuild {
     }
 
     private void discard(Relation before) {
-        ddl.rewrite().discard(ddl.rewriteContext(), before.storage());
+        ddl.discard(before, before.storage());
         for (var index : before.indexes()) {
             if (!index.holdsRows()) {
-                ddl.rewrite().discard(ddl.rewriteContext(), index.storage());
+                ddl.discard(before, index.storage());
             }
         }
     }

@@ -75,6 +75,11 @@ public final class TempFile implements AutoCloseable {
         reserveBytes = reserve;
     }
 
+    /// Returns how many bytes of the disk are free beyond the reserve; negative if it is in use.
+    public static long spareBytes() {
+        return directory().toFile().getUsableSpace() - reserveBytes;
+    }
+
     private static Path directory() {
         var chosen = directory;
         return chosen != null && Files.isDirectory(chosen)
@@ -127,7 +132,7 @@ public final class TempFile implements AutoCloseable {
 
     private static void checkFreeSpace(int length) throws IOException {
         if (UNMEASURED.addAndGet(length) >= MEASURE_BYTES) {
-            if (directory().toFile().getUsableSpace() - length < reserveBytes) {
+            if (spareBytes() < length) {
                 throw new IOException("No space left on device");
             }
             UNMEASURED.set(0);

@@ -16,6 +16,7 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.txn.KeyCursor;
+import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -62,12 +63,14 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public void discard(Context context, int storage) {
+    public void discard(Context context, int storage, boolean isRetained) {
         var from = TableLayout.prefix(storage);
-        context.transaction().deleteRange(from, IndexKeys.endOfPrefix(from));
+        RetainedRanges.discard(
+                context.transaction(), from, IndexKeys.endOfPrefix(from), isRetained);
         if (hasLargeValues(context, storage)) {
             var chunks = LargeValue.prefix(storage);
-            context.transaction().deleteRange(chunks, IndexKeys.endOfPrefix(chunks));
+            RetainedRanges.discard(
+                    context.transaction(), chunks, IndexKeys.endOfPrefix(chunks), isRetained);
         }
     }
 

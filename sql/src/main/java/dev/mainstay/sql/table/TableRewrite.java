@@ -58,7 +58,9 @@ public interface TableRewrite {
     boolean clear(Context context, int storage, int count);
 
     /// Deletes all rows of a table or entries of an index as one key range.
-    void discard(Context context, int storage);
+    ///
+    /// @param isRetained whether readers of the past may need the range
+    void discard(Context context, int storage, boolean isRetained);
 
     /// Copies the rows and index entries of a table in another database to the new storage numbers
     /// of `to`.

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -17,14 +19,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Key ranges whose rows have become unreachable: those of a dropped table, and those that a failed
 /// transaction had stored ahead of its commit. A marker key in the store names each range, and the
-/// leader deletes the rows in batches.
+/// leader deletes the rows in batches. A range that others have seen is one of the [RetainedRanges]
+/// first.
 ///
 /// A marker's key is the catalog's byte, the marker's kind, and the start of the range. The value
-/// of a [#DEAD] marker is the end of the range. The value of a [#LOADING] marker is the id of the
-/// load, followed by the end of the range.
+/// of a [#DEAD] or [#RETAINED] marker is the end of the range. The value of a [#LOADING] marker is
+/// the id of the load, followed by the end of the range.
 public final class DeadRanges {
 
     static final byte DEAD = CatalogPrefix.DEAD_RANGE;
+    static final byte RETAINED = CatalogPrefix.RETAINED_RANGE;
     static final byte LOADING = CatalogPrefix.RANGE_BEING_LOADED;
 
     /// The most rows that one command deletes. All other writes wait while each member reads them.
@@ -58,6 +62,30 @@ public final class DeadRanges {
                 : null;
     }
 
+    /// Returns whether the deletion of a range has begun, so that its rows and their history are
+    /// incomplete. The first batch deletes the range's marker, whose own history shows that.
+    ///
+    /// @param from the start of the range: the prefix of a storage, or of its large values
+    /// @param revision a revision at which the range was in use; at least the history floor
+    public static boolean isPurged(ReadView view, byte[] from, long revision) {
+        var marker = key(DEAD, from);
+        return view.record(marker) == null
+                && view.history().deletionOf(Key.wrap(marker)) > revision;
+    }
+
+    /// Returns the error for a reader that needs rows of a range that [#isPurged].
+    public static SqlException purged(String table) {
+        return new SqlException(
+                        SqlState.SNAPSHOT_TOO_OLD,
+                        "the old rows of \"" + table + "\" are no longer kept")
+                .withDetail(
+                        "The table was dropped, truncated or rewritten, and its rows have been"
+                                + " deleted since.")
+                .withHint(
+                        "Such rows are kept for ha.history_retention, unless they exceed"
+                                + " ha.history_retention_bytes or the disk is short.");
+    }
+
     /// Marks the ranges of loads for deletion if their transactions have ended without a commit.
     static void abandon(Transaction transaction, LongPredicate isOver) {
         var kind = key(LOADING, NOTHING);
@@ -78,7 +106,7 @@ public final class DeadRanges {
         }
     }
 
-    private static byte[] from(byte[] note) {
+    static byte[] from(byte[] note) {
         return Arrays.copyOfRange(note, 2, note.length);
     }
 
@@ -129,7 +157,7 @@ public final class DeadRanges {
 
     /// Returns the exclusive end of the keys that begin with `prefix`, whose last byte must not be
     /// 255.
-    private static byte[] after(byte[] prefix) {
+    static byte[] after(byte[] prefix) {
         var end = prefix.clone();
         end[end.length - 1]++;
         return end;

@@ -42,6 +42,9 @@ public enum Feature {
 
     /// Publications, replica identities, slots for `pgoutput`, and subscriptions.
     LOGICAL_REPLICATION(3, "logical replication"),
+
+    /// The rows of dropped, truncated and rewritten tables are kept as long as other history.
+    RETAINED_RANGES(3, "keeping the rows of dropped tables"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.statemachine.mvcc.History;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Position;
@@ -109,6 +110,11 @@ public final class SharedView {
         @Override
         public long growth(KeyRange range, long since) {
             return view.growth(range, since);
+        }
+
+        @Override
+        public History history() {
+            return view.history();
         }
 
         @Override

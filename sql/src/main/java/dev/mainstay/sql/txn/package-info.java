@@ -7,8 +7,8 @@
 ///   [StoredRow], [NewestRows], [Isolation], [Recency], [ReadProof], [LeaderSnapshots],
 ///   [ExportedSnapshots], [SharedView], [ReplayControl], [SnapshotTooOld].
 /// - Writing: [WriteBuffer], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
-///   [PrivateRanges], [PrivateRange], [DeadRanges], [ReadRanges], [SpilledEffects],
-///   [BufferedEffects].
+///   [PrivateRanges], [PrivateRange], [DeadRanges], [RetainedRanges], [ReadRanges],
+///   [SpilledEffects], [BufferedEffects].
 /// - Locks of a transaction or session: [OwnedLocks], [HeldLocks], [PendingLocks], [WriterLocks],
 ///   [TablesInUse], [SessionLocks], [RowLockMode], [LockWait].
 /// - Locks of the node: [LocalLockOwners], [LeaderLocks], [Annulment], [DescriptorRenewals]. The

@@ -58,6 +58,7 @@ public final class MemoryReplica implements ReplicatedStore {
     private volatile long term;
 
     private volatile boolean isSilent;
+    private volatile boolean isSized;
 
     /// `-DrowBytes=1` runs any test with nearly every value outside its row. Volatile: set by
     /// tests.
@@ -302,7 +303,22 @@ public final class MemoryReplica implements ReplicatedStore {
 
     @Override
     public long sizeOf(byte[] from, byte[] to) {
-        return store.sizeOf(from, to);
+        if (!isSized) {
+            return 0;
+        }
+        long bytes = 0;
+        try (var view = store.openReadView();
+                var rows = view.records(from, to, false)) {
+            while (rows.next()) {
+                bytes += rows.key().length + rows.value().length;
+            }
+        }
+        return bytes;
+    }
+
+    /// Makes [#sizeOf] count the bytes of a range, for which a store in memory has no estimate.
+    public void setSized() {
+        isSized = true;
     }
 
     @Override

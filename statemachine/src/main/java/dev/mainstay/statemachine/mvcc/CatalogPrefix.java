@@ -38,6 +38,9 @@ public final class CatalogPrefix {
     /// A range of rows that no table uses any more, and that the leader will delete.
     public static final byte DEAD_RANGE = 'G';
 
+    /// A range of rows that no table uses any more, and that is kept for readers of the past.
+    public static final byte RETAINED_RANGE = 'H';
+
     /// The number of the current attempt under an idempotency key.
     public static final byte ATTEMPT_COUNTER = 'I';
 

@@ -1,65 +1,98 @@
 package dev.mainstay.statemachine.mvcc;
 
-import dev.mainstay.statemachine.mvcc.ReadView.Visitor;
 import dev.mainstay.statemachine.storage.ByteCursor;
+import dev.mainstay.statemachine.storage.ColumnFamily;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Scans keys as of a past revision. It merges the keys of `current` with those of `ended_key`,
-/// which lists every key deleted since.
-final class HistoricalScan {
+/// A cursor over the stored records as of a past revision. It merges the keys of `current` with
+/// those of `ended_key`, which lists every key deleted since. Belongs to one thread.
+final class HistoricalScan implements ByteCursor {
+
+    private record Ended(Key key, long end) {}
 
     private final StateReader reader;
     private final ByteCursor newest;
     private final ByteCursor indexed;
     private final long revision;
     private final boolean descending;
+    private final Runnable check;
 
-    /// Whether the cursor over `ended_key` is at a row that was not yet consumed.
+    /// Whether each cursor is at a row that was not yet consumed.
+    private boolean hasNewest;
+
     private boolean hasIndexed;
+    private boolean hasBegun;
+    private @Nullable Ended ended;
+    private Key key = Key.copyOf();
+    private byte[] record = {};
 
+    /// @param check runs for each stored row, and may throw to end a long search
     HistoricalScan(
-            StateReader reader,
-            ByteCursor newest,
-            ByteCursor indexed,
-            long revision,
-            boolean descending) {
+            StateReader reader, KeyRange range, long revision, boolean descending, Runnable check) {
         this.reader = reader;
-        this.newest = newest;
-        this.indexed = indexed;
         this.revision = revision;
         this.descending = descending;
+        this.check = check;
+        var to = range.to();
+        newest =
+                reader.rows()
+                        .scan(
+                                ColumnFamily.CURRENT,
+                                range.from().bytes(),
+                                to == null ? null : to.bytes(),
+                                descending);
+        try {
+            indexed =
+                    reader.rows()
+                            .scan(
+                                    ColumnFamily.ENDED_KEY,
+                                    VersionRecords.escape(range.from()),
+                                    to == null ? null : VersionRecords.escape(to),
+                                    descending);
+        } catch (RuntimeException e) {
+            newest.close();
+            throw e;
+        }
     }
 
-    void run(Visitor visitor) {
-        hasIndexed = indexed.next();
-        var ended = nextEnded();
-        boolean wantsMore = true;
-        while (wantsMore && newest.next()) {
-            var key = Key.wrap(newest.key());
-            while (wantsMore && ended != null && isFirst(ended.key, key)) {
-                wantsMore = visit(visitor, ended);
-                ended = nextEnded();
-            }
-            if (wantsMore && ended != null && ended.key.equals(key)) {
-                wantsMore = visit(visitor, ended);
-                ended = nextEnded();
-            } else if (wantsMore) {
-                wantsMore = visit(visitor, key, newest.value());
-            }
-        }
-        while (wantsMore && ended != null) {
-            wantsMore = visit(visitor, ended);
+    @Override
+    public boolean next() {
+        if (!hasBegun) {
+            hasBegun = true;
+            hasNewest = newest.next();
+            hasIndexed = indexed.next();
             ended = nextEnded();
         }
+        while (hasNewest || ended != null) {
+            check.run();
+            var row = nextKey();
+            var found = reader.olderRecord(row, key, revision);
+            if (found != null) {
+                record = found;
+                return true;
+            }
+        }
+        return false;
     }
 
-    private boolean visit(Visitor visitor, Ended ended) {
-        return visit(visitor, ended.key, reader.endedRow(ended.end, ended.key));
-    }
-
-    private boolean visit(Visitor visitor, Key key, byte @Nullable [] row) {
-        var version = reader.older(row, key, revision);
-        return version == null || visitor.visit(key, version);
+    /// Moves to the next key of either cursor, and returns the record at which the search for its
+    /// past version begins.
+    private byte @Nullable [] nextKey() {
+        var current = hasNewest ? Key.wrap(newest.key()) : null;
+        var first = ended;
+        if (first == null || (current != null && isFirst(current, first.key))) {
+            key = Objects.requireNonNull(current);
+            var row = newest.value();
+            hasNewest = newest.next();
+            return row;
+        }
+        key = first.key;
+        if (key.equals(current)) {
+            hasNewest = newest.next();
+        }
+        ended = nextEnded();
+        return reader.endedRow(first.end, key);
     }
 
     private boolean isFirst(Key one, Key other) {
@@ -72,16 +105,16 @@ final class HistoricalScan {
     private @Nullable Ended nextEnded() {
         Ended found = null;
         while (hasIndexed) {
+            check.run();
             var row = indexed.key();
             long end = VersionRecords.endOf(row);
             if (end > revision) {
-                var key = VersionRecords.unescape(row);
-                if (found == null) {
-                    found = new Ended(key, end);
-                } else if (!found.key.equals(key)) {
+                var listed = VersionRecords.unescape(row);
+                if (found != null && !found.key.equals(listed)) {
                     return found;
-                } else if (end < found.end) {
-                    found = new Ended(key, end);
+                }
+                if (found == null || end < found.end) {
+                    found = new Ended(listed, end);
                 }
             }
             hasIndexed = indexed.next();
@@ -89,5 +122,20 @@ final class HistoricalScan {
         return found;
     }
 
-    private record Ended(Key key, long end) {}
+    @Override
+    public byte[] key() {
+        return key.bytes();
+    }
+
+    @Override
+    public byte[] value() {
+        return record;
+    }
+
+    @Override
+    public void close() {
+        try (newest) {
+            indexed.close();
+        }
+    }
 }

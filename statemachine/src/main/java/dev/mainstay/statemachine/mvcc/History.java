@@ -1,5 +1,6 @@
 package dev.mainstay.statemachine.mvcc;
 
+import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteReader;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,50 @@ public final class History {
             var next = changes.nextPart();
             return next == null ? metadata.position().revision() : next.revision() - 1;
         }
+    }
+
+    /// Returns the commit time of a revision in microseconds since 1970. For the state's initial
+    /// revision, returns that of the first transaction. Commit times never decrease.
+    public long microsOf(long revision) {
+        try (var changes = ChangeRows.walk(reader.rows(), revision)) {
+            var first = changes.nextPart();
+            return first == null ? metadata.position().micros() : first.micros();
+        }
+    }
+
+    /// Returns the newest revision committed at or before `micros`, but none below `lowest`.
+    public long revisionAtTime(long micros, long lowest) {
+        long low = lowest;
+        long high = metadata.position().revision();
+        // Invariant: the answer lies in [low, high].
+        while (low < high) {
+            long middle = low + (high - low + 1) / 2;
+            var row = ChangeRows.start(reader.rows(), middle);
+            if (row != null && row.micros() > micros) {
+                high = Math.max(low, Math.min(middle, row.revision()) - 1);
+            } else {
+                low = middle;
+            }
+        }
+        return low;
+    }
+
+    /// Like [ReadView#record], as of a revision that is at least the history floor.
+    public byte @Nullable [] record(byte[] key, long revision) {
+        return reader.record(Key.wrap(key), revision);
+    }
+
+    /// Like [ReadView#records], as of a revision that is at least the history floor.
+    ///
+    /// @param check runs for each stored row, and may throw to end a long search
+    public ByteCursor records(KeyRange range, long revision, boolean descending, Runnable check) {
+        var bounded = range.isEmpty() ? new KeyRange(range.from(), range.from()) : range;
+        return new HistoricalScan(reader, bounded, revision, descending, check);
+    }
+
+    /// Returns the revision that deleted a key which is absent now, or 0 if none is retained.
+    public long deletionOf(Key key) {
+        return reader.lastIndexedEnd(key);
     }
 
     /// Returns the version that `revision` wrote, or null if it is gone, as the rows of a dropped

@@ -165,19 +165,8 @@ public final class SnapshotView implements ReadView {
     /// history floor and the outcome floor.
     public long revisionAt(long micros) {
         // The rows of changes go as far back as the lower of the two floors.
-        long low = Math.max(1, Math.min(historyFloor(), outcomeFloor()));
-        long high = position().revision();
-        // Invariant: the answer lies in [low, high].
-        while (low < high) {
-            long middle = low + (high - low + 1) / 2;
-            var row = ChangeRows.start(snapshot, middle);
-            if (row != null && row.micros() > micros) {
-                high = Math.max(low, Math.min(middle, row.revision()) - 1);
-            } else {
-                low = middle;
-            }
-        }
-        return low;
+        return history()
+                .revisionAtTime(micros, Math.max(1, Math.min(historyFloor(), outcomeFloor())));
     }
 
     @Override

@@ -38,12 +38,18 @@ public final class StateReader {
 
     /// Returns the key's version as of `revision`, or null.
     public @Nullable Version get(Key key, long revision) {
+        var row = record(key, revision);
+        return row == null ? null : VersionRecords.version(key.bytes(), row);
+    }
+
+    /// Returns the key's stored record as of `revision`, or null.
+    byte @Nullable [] record(Key key, long revision) {
         var newest = rows.get(ColumnFamily.CURRENT, key.bytes());
         if (newest != null && VersionRecords.modRevision(newest) <= revision) {
-            return VersionRecords.version(key.bytes(), newest);
+            return newest;
         }
         long indexed = firstIndexedEnd(key, revision);
-        return older(indexed > 0 ? endedRow(indexed, key) : newest, key, revision);
+        return olderRecord(indexed > 0 ? endedRow(indexed, key) : newest, key, revision);
     }
 
     /// The oldest version that was written after `revision`, or null if none is kept.
@@ -62,6 +68,15 @@ public final class StateReader {
         return first == null ? null : VersionRecords.version(key.bytes(), first);
     }
 
+    /// Returns the last revision that `ended_key` lists for the key, or 0.
+    long lastIndexedEnd(Key key) {
+        var from = VersionRecords.endedKey(key, 0);
+        var to = VersionRecords.endedKey(key, Long.MAX_VALUE);
+        try (var indexed = rows.scan(ColumnFamily.ENDED_KEY, from, to, true)) {
+            return indexed.next() ? VersionRecords.endOf(indexed.key()) : 0;
+        }
+    }
+
     /// Returns the first revision after `revision` that `ended_key` lists for the key, or 0.
     private long firstIndexedEnd(Key key, long revision) {
         var from = VersionRecords.endedKey(key, revision + 1);
@@ -71,15 +86,15 @@ public final class StateReader {
         }
     }
 
-    /// Returns the version as of `revision`, by following the chain of older versions from `row`.
+    /// Returns the record as of `revision`, by following the chain of older versions from `row`.
     /// The key must not have been deleted between the two.
-    @Nullable Version older(byte @Nullable [] row, Key key, long revision) {
+    byte @Nullable [] olderRecord(byte @Nullable [] row, Key key, long revision) {
         var older = row;
         while (older != null && VersionRecords.modRevision(older) > revision) {
             boolean isCreatedLater = VersionRecords.isCreatedAfter(revision, key.bytes(), older);
             older = isCreatedLater ? null : endedRow(VersionRecords.modRevision(older), key);
         }
-        return older == null ? null : VersionRecords.version(key.bytes(), older);
+        return older;
     }
 
     /// Returns whether the key, which existed at `revision`, has not been deleted since. Checks
@@ -132,18 +147,12 @@ public final class StateReader {
         if (range.isEmpty()) {
             return;
         }
-        var to = range.to();
-        var end = to == null ? null : to.bytes();
-        var escapedEnd = to == null ? null : VersionRecords.escape(to);
-        var from = range.from();
-        try (var newest = rows.scan(ColumnFamily.CURRENT, from.bytes(), end, descending);
-                var indexed =
-                        rows.scan(
-                                ColumnFamily.ENDED_KEY,
-                                VersionRecords.escape(from),
-                                escapedEnd,
-                                descending)) {
-            new HistoricalScan(this, newest, indexed, revision, descending).run(visitor);
+        try (var past = new HistoricalScan(this, range, revision, descending, () -> {})) {
+            boolean wantsMore = true;
+            while (wantsMore && past.next()) {
+                var key = past.key();
+                wantsMore = visitor.visit(Key.wrap(key), VersionRecords.version(key, past.value()));
+            }
         }
     }
 

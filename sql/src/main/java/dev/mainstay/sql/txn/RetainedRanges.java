@@ -1,0 +1,119 @@
+package dev.mainstay.sql.txn;
+
+import dev.mainstay.statemachine.command.Command.Expect;
+import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+
+/// The ranges of dropped, truncated and rewritten tables that readers of the past and replication
+/// slots may still need. A [DeadRanges#RETAINED] marker names each range, and the marker's revision
+/// is that of the drop. The leader *releases* a range by making it one of the [DeadRanges].
+///
+/// Used by one thread at a time.
+public final class RetainedRanges {
+
+    /// The most ranges that one commit releases.
+    private static final int BATCH = 1_000;
+
+    /// A survey reads all markers, so the next one waits this many times as long as it took.
+    private static final int PAUSE_FACTOR = 50;
+
+    private record Range(byte[] marker, byte[] to, long revision, long bytes) {}
+
+    private final TransactionManager transactions;
+    private long bytes;
+    private long dueNanos = System.nanoTime();
+
+    public RetainedRanges(TransactionManager transactions) {
+        this.transactions = transactions;
+    }
+
+    /// Marks a range whose table a transaction drops, truncates or rewrites.
+    ///
+    /// @param isRetained false if nobody can read the table's past
+    public static void discard(
+            Transaction transaction, byte[] from, byte[] to, boolean isRetained) {
+        if (isRetained
+                && !transaction.isPrivate(from)
+                && transaction.store().allows(Feature.RETAINED_RANGES)) {
+            transaction.put(DeadRanges.key(DeadRanges.RETAINED, from), to);
+        } else {
+            transaction.deleteRange(from, to);
+        }
+    }
+
+    /// Returns roughly how much disk space the ranges took after the last [#release].
+    public long bytes() {
+        return bytes;
+    }
+
+    /// Returns whether periodic work should call [#release] again.
+    public boolean isDue() {
+        return System.nanoTime() - dueNanos >= 0;
+    }
+
+    /// Releases a batch of the ranges that were dropped at or before revision `floor`. Also
+    /// releases ranges that exceed `bytesMax` by themselves, and then the oldest until the rest
+    /// fits.
+    public void release(long floor, long bytesMax) {
+        long begun = System.nanoTime();
+        var released = new ArrayList<Range>();
+        for (var range : survey(bytesMax)) {
+            if (range.revision <= floor || bytes > bytesMax) {
+                released.add(range);
+                bytes -= range.bytes;
+            }
+        }
+        long now = System.nanoTime();
+        dueNanos = released.size() == BATCH ? now : now + PAUSE_FACTOR * (now - begun);
+        if (!released.isEmpty()) {
+            commit(released);
+        }
+    }
+
+    /// Adds up the sizes of all ranges, and returns those that go first, in that order.
+    private List<Range> survey(long bytesMax) {
+        var order =
+                Comparator.<Range, Boolean>comparing(range -> range.bytes <= bytesMax)
+                        .thenComparingLong(Range::revision);
+        var first = new PriorityQueue<>(order.reversed());
+        var store = transactions.store();
+        var kind = DeadRanges.key(DeadRanges.RETAINED, new byte[0]);
+        bytes = 0;
+        try (var view = store.open();
+                var markers = view.records(kind, DeadRanges.after(kind), false)) {
+            while (markers.next()) {
+                var key = markers.key();
+                var version = VersionRecords.version(key, markers.value());
+                long size = store.sizeOf(DeadRanges.from(key), version.value());
+                bytes += size;
+                first.add(new Range(key, version.value(), version.modRevision(), size));
+                if (first.size() > BATCH) {
+                    first.remove();
+                }
+            }
+        }
+        return first.stream().sorted(order).toList();
+    }
+
+    /// A conflict means that another leader has released one of the ranges; the next survey sees
+    /// that.
+    private void commit(List<Range> released) {
+        var writes = new ArrayList<Write>();
+        var expects = new ArrayList<Expect>();
+        for (var range : released) {
+            var marker = Key.wrap(range.marker);
+            expects.add(new Expect.AtRevision(marker, range.revision));
+            writes.add(new Write.Delete(marker));
+            var dead = DeadRanges.key(DeadRanges.DEAD, DeadRanges.from(range.marker));
+            writes.add(new Write.Put(Key.wrap(dead), range.to));
+        }
+        writes.sort(Comparator.comparing(Write::key));
+        var store = transactions.store();
+        var _ = store.commit(new ReplicatedStore.Effects(store.newId(), writes, expects));
+    }
+}
