@@ -9,6 +9,7 @@ import dev.mainstay.sql.execute.store.RowStore;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.spill.SpillMap;
@@ -115,6 +116,10 @@ final class ReferentialActions {
                 action == ForeignKeyAction.CASCADE && now == null
                         ? TriggerEvent.DELETE
                         : TriggerEvent.UPDATE;
+        ReplicaIdentityChecks.check(
+                reference.child(),
+                event == TriggerEvent.DELETE ? Query.Command.DELETE : Query.Command.UPDATE,
+                execution.env().catalog());
         if (writer.triggers != null) {
             writer.triggers.setUpdated(columns);
             writer.triggers.fireBeforeStatement(event);

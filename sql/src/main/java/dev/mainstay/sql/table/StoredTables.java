@@ -131,6 +131,7 @@ public final class StoredTables implements TableAccess {
 
     @Override
     public Rows modify(Plan.Modify plan, Execution execution) {
+        ReplicaIdentityChecks.check(plan, execution.env().catalog());
         // All writing steps of a statement share one queue of checks and triggers.
         var foreignKeys =
                 execution.shared(

@@ -158,6 +158,17 @@ CREATE VIEW pg_statio_sys_sequences AS
 SELECT * FROM pg_statio_all_sequences
 WHERE schemaname IN ('pg_catalog', 'information_schema') OR schemaname ~ '^pg_toast';
 
+CREATE VIEW pg_publication_tables AS
+SELECT p.pubname, n.nspname AS schemaname, c.relname AS tablename,
+    (SELECT array_agg(a.attname ORDER BY a.attnum) FROM pg_attribute a
+        WHERE a.attrelid = t.relid AND a.attnum > 0 AND NOT a.attisdropped
+            AND (t.attrs IS NULL OR a.attnum = ANY (t.attrs))) AS attnames,
+    pg_get_expr(t.qual, t.relid) AS rowfilter
+FROM pg_publication p
+    CROSS JOIN pg_get_publication_tables(p.pubname) t
+    JOIN pg_class c ON c.oid = t.relid
+    JOIN pg_namespace n ON n.oid = c.relnamespace;
+
 CREATE VIEW pg_stats AS
 SELECT n.nspname AS schemaname, c.relname AS tablename, a.attname, s.stainherit AS inherited,
     s.stanullfrac AS null_frac, s.stawidth AS avg_width, s.stadistinct AS n_distinct,

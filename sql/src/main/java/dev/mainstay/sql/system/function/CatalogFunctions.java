@@ -14,6 +14,7 @@ public final class CatalogFunctions {
         CommentFunctions.register(builtins);
         PrivilegeFunctions.register(builtins);
         ProcedureFunctions.register(builtins);
+        PublicationFunctions.register(builtins);
         SchemaFunctions.register(builtins);
         SequenceQueries.register(builtins);
         SizeFunctions.register(builtins);

@@ -48,8 +48,7 @@ final class DefinitionFunctions {
                     "pg_get_partition_constraintdef",
                     "pg_get_statisticsobjdef",
                     "pg_get_statisticsobjdef_columns",
-                    "pg_get_statisticsobjdef_expressions",
-                    "pg_get_replica_identity_index"
+                    "pg_get_statisticsobjdef_expressions"
                 }) {
             // These kinds of objects do not exist here.
             builtins.one(name, (_, _) -> null);

@@ -7,7 +7,6 @@ import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
-import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
@@ -32,7 +31,6 @@ final class SchemaFunctions {
                 .rows("pg_get_keywords", (_, _) -> keywords())
                 .rows("pg_options_to_table", (_, a) -> options(a[0]))
                 .many("pg_describe_object", SchemaFunctions::describe)
-                .one("pg_relation_is_publishable", SchemaFunctions::isPublishable)
                 .one("pg_tablespace_location", (_, _) -> "")
                 .one("row_security_active", (_, _) -> false)
                 .one("row_security_active_name", (_, _) -> false)
@@ -124,13 +122,5 @@ final class SchemaFunctions {
                 .engine()
                 .describer()
                 .describe(new ObjectAddress(oid(a[0]), oid(a[1]), column));
-    }
-
-    private static @Nullable Object isPublishable(CallSite call, @Nullable Object id) {
-        var relation = call.env().catalog().relation(oid(id));
-        return relation != null
-                && relation.kind() == RelationKind.TABLE
-                && relation.session() == 0
-                && relation.storage() != 0;
     }
 }

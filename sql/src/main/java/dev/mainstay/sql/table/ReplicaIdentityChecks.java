@@ -1,0 +1,116 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Publication;
+import dev.mainstay.sql.catalog.Publication.Action;
+import dev.mainstay.sql.catalog.PublicationMember;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.ReplicaIdentity;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ReplicaIdentityKind;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.Query;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Refuses an UPDATE or DELETE of a published table if a subscriber could not tell which row was
+/// changed. PostgreSQL's counterpart is `CheckCmdReplicaIdentity`. An instance belongs to one
+/// catalog state, and is thread-safe.
+final class ReplicaIdentityChecks {
+    private final List<Publication> publications;
+    private final Set<Passed> passed = ConcurrentHashMap.newKeySet();
+
+    private record Passed(int table, long version, Action action) {}
+
+    private ReplicaIdentityChecks(CatalogView catalog) {
+        publications = Publication.all(catalog);
+    }
+
+    /// Checks every command that a step may run, whether or not it finds a row.
+    static void check(Plan.Modify step, CatalogView catalog) {
+        check(step.table(), step.command(), catalog);
+        if (step.conflict() != null && step.conflict().isUpdate()) {
+            check(step.table(), Query.Command.UPDATE, catalog);
+        }
+        for (var when : step.steps()) {
+            check(step.table(), when.command(), catalog);
+        }
+    }
+
+    static void check(Relation table, Query.Command command, CatalogView catalog) {
+        if (command != Query.Command.UPDATE && command != Query.Command.DELETE) {
+            return;
+        }
+        var checks = of(catalog);
+        if (checks.publications.isEmpty()) {
+            return;
+        }
+        var action = command == Query.Command.UPDATE ? Action.UPDATE : Action.DELETE;
+        var key = new Passed(table.oid(), table.version(), action);
+        if (!checks.passed.contains(key)) {
+            checks.checkAction(table, action, catalog);
+            checks.passed.add(key);
+        }
+    }
+
+    private static ReplicaIdentityChecks of(CatalogView catalog) {
+        var name = "replica identity checks";
+        var known = catalog.derived().get(name);
+        if (known == null) {
+            known = new ReplicaIdentityChecks(catalog);
+            catalog.derived().put(name, known);
+        }
+        return (ReplicaIdentityChecks) known;
+    }
+
+    private void checkAction(Relation table, Action action, CatalogView catalog) {
+        var covering =
+                publications.stream()
+                        .filter(one -> one.actions().contains(action) && one.covers(catalog, table))
+                        .toList();
+        var members =
+                covering.stream()
+                        .map(one -> one.member(catalog, table.oid()))
+                        .filter(Objects::nonNull)
+                        .toList();
+        var identity = ReplicaIdentity.columnsOf(table);
+        boolean isFull = table.replicaIdentity().kind() == ReplicaIdentityKind.FULL;
+        boolean isUpdate = action == Action.UPDATE;
+        var refusal =
+                "cannot %s table \"%s\""
+                        .formatted(isUpdate ? "update" : "delete from", table.name());
+        if (members.stream().anyMatch(member -> !identity.containsAll(filterColumns(member)))) {
+            throw new SqlException(SqlState.INVALID_COLUMN_REFERENCE, refusal)
+                    .withDetail(
+                            "Column used in the publication WHERE expression is not part of the"
+                                    + " replica identity.");
+        }
+        if (members.stream()
+                .map(PublicationMember::columns)
+                .anyMatch(list -> !list.isEmpty() && (isFull || !list.containsAll(identity)))) {
+            throw new SqlException(SqlState.INVALID_COLUMN_REFERENCE, refusal)
+                    .withDetail(
+                            "Column list used by the publication does not cover the replica"
+                                    + " identity.");
+        }
+        if (!covering.isEmpty() && identity.isEmpty() && !isFull) {
+            throw new SqlException(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "%s because it does not have a replica identity and publishes %s"
+                                    .formatted(refusal, isUpdate ? "updates" : "deletes"))
+                    .withHint(
+                            "To enable %s the table, set REPLICA IDENTITY using ALTER TABLE."
+                                    .formatted(isUpdate ? "updating" : "deleting from"));
+        }
+    }
+
+    private static List<Integer> filterColumns(PublicationMember member) {
+        return member.references().stream()
+                .map(Relation.Reference::column)
+                .filter(column -> column != 0)
+                .toList();
+    }
+}
