@@ -1,5 +1,6 @@
 package dev.mainstay.sql;
 
+import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
@@ -7,6 +8,7 @@ import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.session.Engine.Prepared;
 import dev.mainstay.sql.session.ResultColumn;
+import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.ReadProof;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param schemas the schemas that it names, on which the user needs USAGE
 /// @param routines the inlined functions, on which the user needs EXECUTE
 /// @param made when it was planned, by `System.nanoTime`
+/// @param past not null if the statement has FOR SYSTEM_TIME, so that this plan only describes it
 record PlannedStatement(
         Plan.Statement plan,
         @Nullable SqlException failure,
@@ -36,8 +39,12 @@ record PlannedStatement(
         List<Integer> schemas,
         List<Integer> routines,
         ReadProof proof,
-        long made)
+        long made,
+        @Nullable Analysis past)
         implements Prepared {
+
+    /// What is needed to analyze a statement again.
+    record Analysis(StatementSource source, @Nullable VariableResolver variables) {}
 
     private static final long LIFETIME = TimeUnit.MINUTES.toNanos(1);
     private static final Plan NOTHING = new Plan.Result(List.of(), null, new Plan.Cost(0, 0, 0, 0));
@@ -63,7 +70,8 @@ record PlannedStatement(
                 List.of(),
                 List.of(),
                 ReadProof.FIRST,
-                0);
+                0,
+                null);
     }
 
     /// A plan expires when one of its tables has tripled, and else after a minute, since other

@@ -1,6 +1,7 @@
 package dev.mainstay.sql;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
@@ -16,6 +17,8 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.routine.SqlFunctionInliner;
 import dev.mainstay.sql.type.PgArray;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,7 @@ final class SessionPlanContext implements PlanContext {
 
     private static final @Nullable Object[] NO_ARGUMENTS = {};
     private static final long MEMORY = 1 << 20;
+    private static final double PAST_ROWS_MIN = 10_000;
 
     private final Env env;
     private final TableAccess tables;
@@ -37,6 +41,8 @@ final class SessionPlanContext implements PlanContext {
     /// The statistics by table. Every estimate needs them, and asking the store for a table's size
     /// is slow.
     private final Map<Integer, Optional<Statistics.Table>> known = new HashMap<>();
+
+    private final IdentityHashMap<Relation, Statistics.Table> ofPast = new IdentityHashMap<>();
 
     /// Creates a context that inlines no functions, for a plan whose privileges nobody checks
     /// later.
@@ -94,6 +100,29 @@ final class SessionPlanContext implements PlanContext {
     @Override
     public Statistics statistics() {
         return oid -> known.computeIfAbsent(oid, this::sized).orElse(null);
+    }
+
+    @Override
+    public Statistics.@Nullable Table statistics(Relation table) {
+        if (table.storage() == 0 || PastTable.revision(table, catalog()) == 0) {
+            return statistics().table(table.oid());
+        }
+        return ofPast.computeIfAbsent(table, this::pastStatistics);
+    }
+
+    /// Statistics are stale after the mistake that a reader of the past wants to undo, and the size
+    /// on disk lacks deleted rows. So a past table never counts as small, and is searched by its
+    /// keys.
+    private Statistics.Table pastStatistics(Relation table) {
+        var analyzed = new CatalogStatistics(catalog());
+        var sized = new SizedStatistics(analyzed, catalog(), new Sizes()).sized(table, null);
+        double rows = Math.max(PAST_ROWS_MIN, sized == null ? 0 : sized.rows());
+        var stored = catalog().statistics(table.oid());
+        var columns = PastTable.describes(table) ? null : analyzed.table(table.oid());
+        rows = Math.max(rows, stored == null ? 0 : (double) stored.rows());
+        return columns == null
+                ? new Statistics.Table(rows, List.of())
+                : new Statistics.Table(rows, columns.columns(), columns.expressions());
     }
 
     private Optional<Statistics.Table> sized(int oid) {

@@ -182,7 +182,7 @@ public final class SqlEngine implements Engine {
         if (known == null) {
             long before = HeapUser.allocatedByThread();
             known = planner.plan(source, types, variables, work);
-            if (key != null) {
+            if (key != null && known.past() == null) {
                 plans.keep(key, known, HeapUser.allocatedByThread() - before);
             }
         }
@@ -344,7 +344,12 @@ public final class SqlEngine implements Engine {
     private DdlContext ddl(StatementContext work) {
         var rewrite = new StoredRewrite(tables, (query, execution) -> run(query, execution, work));
         return new DdlContext(
-                transactions, work.transaction(), work.catalog(), work.env(), rewrite);
+                transactions,
+                work.transaction(),
+                work.catalog(),
+                work.env(),
+                rewrite,
+                new PastTableLookup(work, tables, new @Nullable Object[0]));
     }
 
     @Override

@@ -8,7 +8,6 @@ import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.plan.ParameterSensitivity;
@@ -19,6 +18,8 @@ import dev.mainstay.sql.routine.SqlFunctionInliner;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.StatementSource;
+import dev.mainstay.sql.setting.AsOfSetting;
+import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// Analyzes and plans statements, and chooses between the generic plan and a custom plan for each
 /// run, like PostgreSQL's `GetCachedPlan`. Thread-safe.
 final class StatementPlanner {
-    private final TableAccess tables;
+    private final StoredTables tables;
 
-    StatementPlanner(TableAccess tables) {
+    StatementPlanner(StoredTables tables) {
         this.tables = tables;
     }
 
@@ -42,6 +43,15 @@ final class StatementPlanner {
             List<Integer> types,
             @Nullable VariableResolver variables,
             StatementContext work) {
+        return plan(source, types, variables, work, new PastTableLookup(work, tables, null));
+    }
+
+    private PlannedStatement plan(
+            StatementSource source,
+            List<Integer> types,
+            @Nullable VariableResolver variables,
+            StatementContext work,
+            PastTableLookup past) {
         if (!(source.statement() instanceof PreparableStmt statement)) {
             throw new IllegalArgumentException("not to be planned");
         }
@@ -50,7 +60,8 @@ final class StatementPlanner {
         var named = new LinkedHashSet<Integer>();
         var context =
                 new AnalyzerContext(catalog, work.env().formats(), types, variables)
-                        .withRelations(named::add);
+                        .withRelations(named::add)
+                        .withPast(past);
         var analyzer =
                 new Analyzer(
                         context.withSchemas(schema -> {
@@ -68,7 +79,8 @@ final class StatementPlanner {
         if (source.isCursor()) {
             query.fractionWanted = Double.parseDouble(work.env().setting("cursor_tuple_fraction"));
         }
-        return plan(statement, query, analyzer.parameterTypes(), schemas, work.env());
+        var again = past.isUsed() ? new PlannedStatement.Analysis(source, variables) : null;
+        return plan(statement, query, analyzer.parameterTypes(), schemas, work.env(), again);
     }
 
     private PlannedStatement plan(
@@ -76,7 +88,8 @@ final class StatementPlanner {
             Query query,
             List<Integer> parameterTypes,
             Set<Integer> schemas,
-            Env env) {
+            Env env,
+            PlannedStatement.@Nullable Analysis past) {
         var catalog = env.catalog();
         var columns = columns(Planner.columns(query), catalog);
         var accesses = new ArrayList<>(AccessControl.accesses(query, catalog));
@@ -101,7 +114,8 @@ final class StatementPlanner {
                     List.copyOf(schemas),
                     List.copyOf(inliner.routines()),
                     StrictReadExemptions.needed(statement, query, plan, catalog),
-                    System.nanoTime());
+                    System.nanoTime(),
+                    past);
         } catch (SqlException e) {
             // An interrupt must not be cached as the statement's plan.
             if (e.isInterrupt()) {
@@ -141,12 +155,19 @@ final class StatementPlanner {
 
     /// Checks the current user's privileges, and returns the plan for a run with these arguments.
     Plan.Statement planToRun(
-            PlannedStatement planned, @Nullable Object[] arguments, StatementContext work) {
+            PlannedStatement described, @Nullable Object[] arguments, StatementContext work) {
+        var planned = atItsPoints(described, arguments, work);
         var env = work.env();
         check(planned.schemas(), planned.routines(), env);
         AccessControl.check(
                 env.catalog(), env.session().backend().currentRole(), planned.accesses());
         var generic = planned.usablePlan();
+        if (!generic.isReadOnly() && env.catalog().pastRevision() != 0) {
+            throw AsOfSetting.readOnly(
+                    generic.command() == Query.Command.SELECT
+                            ? "a SELECT that locks or writes"
+                            : generic.command().name());
+        }
         var query = planned.query();
         if (query == null || !planned.usesCustomPlans(work.settings())) {
             return generic;
@@ -165,6 +186,31 @@ final class StatementPlanner {
         }
         check(inliner.schemas(), inliner.routines(), env);
         return custom;
+    }
+
+    /// Plans a statement with FOR SYSTEM_TIME for the points of this run. Returns any other as it
+    /// is.
+    private PlannedStatement atItsPoints(
+            PlannedStatement described, @Nullable Object[] arguments, StatementContext work) {
+        var past = described.past();
+        if (past == null) {
+            return described;
+        }
+        var planned =
+                plan(
+                        past.source(),
+                        described.parameterTypes(),
+                        past.variables(),
+                        work,
+                        new PastTableLookup(work, tables, arguments));
+        if (!ResultColumn.haveSameShape(described.columns(), planned.columns())) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "cached plan must not change result type")
+                    .withDetail("A table of FOR SYSTEM_TIME had other columns at that time.")
+                    .withHint("Name and cast the columns, or write the time as a constant.");
+        }
+        return planned;
     }
 
     private static void check(Collection<Integer> schemas, Collection<Integer> routines, Env env) {

@@ -3,6 +3,7 @@ package dev.mainstay.server.config;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -62,16 +63,21 @@ public record NodeConfig(
 
     /// Returns the values that SHOW has for PostgreSQL's settings of the same meaning.
     public Map<String, String> asPostgresSettings() {
-        return Map.of(
-                "config_file", Objects.toString(file, ""),
-                "data_directory", directory.toString(),
-                "hba_file", Objects.toString(security.hbaFile, ""),
-                "listen_addresses", listen.host,
-                "ssl", security.certificate == null ? "off" : "on",
-                "ssl_ca_file", Objects.toString(security.clientCa, ""),
-                "ssl_cert_file", Objects.toString(security.certificate, ""),
-                "ssl_crl_file", Objects.toString(security.revoked, ""),
-                "ssl_key_file", Objects.toString(security.key, ""));
+        var settings =
+                new HashMap<>(
+                        Map.of(
+                                "config_file", Objects.toString(file, ""),
+                                "data_directory", directory.toString(),
+                                "hba_file", Objects.toString(security.hbaFile, ""),
+                                "listen_addresses", listen.host,
+                                "ssl", security.certificate == null ? "off" : "on",
+                                "ssl_ca_file", Objects.toString(security.clientCa, ""),
+                                "ssl_cert_file", Objects.toString(security.certificate, ""),
+                                "ssl_crl_file", Objects.toString(security.revoked, ""),
+                                "ssl_key_file", Objects.toString(security.key, "")));
+        settings.put("ha.history_retention", Long.toString(retention.history.toSeconds()));
+        settings.put("ha.history_retention_bytes", Long.toString(retention.historyBytes >> 20));
+        return Map.copyOf(settings);
     }
 
     /// Returns the message that tells an operator how to fix [#isOpenToAll].

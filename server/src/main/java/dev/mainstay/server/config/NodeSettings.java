@@ -148,8 +148,8 @@ public final class NodeSettings {
                         "ha.history_retention",
                         time(Duration.ofSeconds(1), Duration.ofDays(3650)),
                         "24h",
-                        "How long old versions of rows and keys stay readable, for"
-                                + " watches and the change feed."),
+                        "How long old versions of rows and keys stay readable, for AS OF, watches"
+                                + " and the change feed. ALTER SYSTEM overrides it."),
                 of(
                         "ha.history_retention_bytes",
                         new SettingType.Bytes(MIB, 1024 * TIB),

@@ -51,7 +51,11 @@ final class Retention {
     private static final Write REVISION =
             new Write.Put(Key.copyOf(Keyspace.SYSTEM, (byte) 'r'), new byte[0]);
 
-    private final GroupGateway.RetentionLimits limits;
+    private final GroupGateway.RetentionLimits configured;
+
+    /// The limits in effect. Guarded by `this`.
+    private GroupGateway.RetentionLimits limits;
+
     private final SeenRevisions history;
     private final SeenRevisions outcomes;
     private final BoundedClock clock = new BoundedClock(System::nanoTime);
@@ -80,6 +84,7 @@ final class Retention {
             TxnIds ids,
             Consumer<Command> write) {
         this.isDiskFull = isDiskFull;
+        configured = limits;
         this.limits = limits;
         this.history = new SeenRevisions(micros(limits.history()) / STEPS, System::nanoTime);
         this.outcomes = new SeenRevisions(micros(limits.outcome()) / STEPS, System::nanoTime);
@@ -106,6 +111,7 @@ final class Retention {
                 write.accept(new Commit(ids.next(), newest, newest, writes, List.of(), List.of()));
             }
             try (var view = now.openReadView()) {
+                limits = HistoryLimits.of(view).over(configured);
                 raiseHistory(now, view, nowMicros);
                 raiseOutcomes(now, view, nowMicros);
             }
@@ -116,7 +122,10 @@ final class Retention {
     /// but at least half of it, so that a DROP can be undone on a busy cluster too. Any thread.
     Gateway.DroppedRowLimits limitDroppedRows(long bytes) {
         droppedBytes = bytes;
-        long limit = limits.historyBytes();
+        long limit;
+        try (var view = store.get().openReadView()) {
+            limit = HistoryLimits.of(view).over(configured).historyBytes();
+        }
         long room =
                 limit == 0
                         ? Long.MAX_VALUE

@@ -7,7 +7,7 @@
 /// - Reads: [ReadBarriers], [Readiness], [Freshness], [CatchUpCheck].
 /// - Leases: [Leases], [GroupLeases], [LeaseClock].
 /// - Members: [Members], [GroupMembers], [MemberChange], [MemberAnnouncements], [FormatGate].
-/// - Old data: [Retention], [SeenRevisions], [BoundedClock].
+/// - Old data: [Retention], [HistoryLimits], [SeenRevisions], [BoundedClock].
 /// - Wiring: [GroupListener], [Leadership], [GatewayScheduler], [PeerCalls].
 ///
 /// Threads: any thread may call, nothing blocks unless it says so, and callbacks run on the event

@@ -9,6 +9,7 @@ import dev.mainstay.server.cluster.NodeCluster;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.HistoryLimits;
 import dev.mainstay.server.pgwire.CancelForwarder;
 import dev.mainstay.server.pgwire.PgPort;
 import dev.mainstay.server.security.Authenticators;
@@ -46,6 +47,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -300,6 +302,7 @@ public final class SqlServer implements AutoCloseable {
         try {
             eventLog.recordChanges(settings());
             limitSlots();
+            publishHistoryLimits();
             deleteDroppedData();
             repairCatalog();
             upgradeIndexes();
@@ -375,6 +378,16 @@ public final class SqlServer implements AutoCloseable {
                     "the replication slot {} is lost: it was too far behind, or idle for too long",
                     name);
         }
+    }
+
+    private void publishHistoryLimits() {
+        var set =
+                RoleSettings.onMember(
+                        sessions.currentCatalog().system(), gateway.status().self().name());
+        ToLongFunction<String> limit =
+                name -> set.containsKey(name) ? SettingRules.number(name, set) : 0;
+        long bytes = limit.applyAsLong("ha.history_retention_bytes") << 20;
+        new HistoryLimits(limit.applyAsLong("ha.history_retention"), bytes).publish(gateway);
     }
 
     private void deleteDroppedData() {

@@ -65,6 +65,11 @@ public final class AccessControl {
         }
         var own = new AccessControl(catalog, role);
         for (var access : accesses) {
+            var past = access.past();
+            if (past != null) {
+                new AccessControl(past.catalog(), role).check(past.descriptor(), access);
+                continue;
+            }
             var relation = catalog.relation(access.relation());
             if (relation == null) {
                 continue;

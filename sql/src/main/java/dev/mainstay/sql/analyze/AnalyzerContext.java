@@ -20,14 +20,15 @@ public record AnalyzerContext(
         @Nullable List<Integer> parameterTypes,
         @Nullable VariableResolver variables,
         IntConsumer schemas,
-        IntConsumer relations) {
+        IntConsumer relations,
+        PastTables past) {
 
     public AnalyzerContext(
             CatalogView catalog,
             Formats formats,
             @Nullable List<Integer> parameterTypes,
             @Nullable VariableResolver variables) {
-        this(catalog, formats, parameterTypes, variables, _ -> {}, _ -> {});
+        this(catalog, formats, parameterTypes, variables, _ -> {}, _ -> {}, PastTables.REFUSED);
     }
 
     public AnalyzerContext(
@@ -41,10 +42,17 @@ public record AnalyzerContext(
     }
 
     public AnalyzerContext withSchemas(IntConsumer told) {
-        return new AnalyzerContext(catalog, formats, parameterTypes, variables, told, relations);
+        return new AnalyzerContext(
+                catalog, formats, parameterTypes, variables, told, relations, past);
     }
 
     public AnalyzerContext withRelations(IntConsumer told) {
-        return new AnalyzerContext(catalog, formats, parameterTypes, variables, schemas, told);
+        return new AnalyzerContext(
+                catalog, formats, parameterTypes, variables, schemas, told, past);
+    }
+
+    public AnalyzerContext withPast(PastTables tables) {
+        return new AnalyzerContext(
+                catalog, formats, parameterTypes, variables, schemas, relations, tables);
     }
 }

@@ -22,7 +22,8 @@ final class ColumnOrigins {
         }
         int column = variable.attribute();
         return switch (at.entry(variable.entry())) {
-            case RangeEntry.Table table -> new Origin(table.relation(), column);
+            case RangeEntry.Table table ->
+                    new Origin(table.relation(), table.past() == null ? column : 0);
             // Clients see the view as the origin, not the table below it.
             case RangeEntry.Subquery view when view.view() != 0 -> new Origin(view.view(), column);
             case RangeEntry.Subquery subquery -> ofTarget(subquery.query(), column);

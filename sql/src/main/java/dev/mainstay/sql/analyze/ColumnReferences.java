@@ -151,13 +151,14 @@ final class ColumnReferences {
     }
 
     private static int rowType(QueryScope scope, RangeEntry range) {
-        int relation =
+        var catalog = scope.analysis.catalog;
+        var known =
                 switch (range) {
-                    case RangeEntry.Table table -> table.relation();
-                    case RangeEntry.Subquery view -> view.view();
-                    default -> 0;
+                    case RangeEntry.Table table -> table.descriptor(catalog);
+                    case RangeEntry.Subquery view when view.view() != 0 ->
+                            catalog.relation(view.view());
+                    default -> null;
                 };
-        var known = relation == 0 ? null : scope.analysis.catalog.relation(relation);
         return known == null || known.rowType() == 0 ? Oids.RECORD : known.rowType();
     }
 

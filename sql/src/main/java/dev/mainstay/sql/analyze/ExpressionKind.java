@@ -39,6 +39,7 @@ enum ExpressionKind {
     INDEX_PREDICATE("index predicate", "index predicates", "index predicate", Allowed.NOTHING),
     TRANSFORM("USING", "transform expressions", "transform expression", Allowed.NOTHING),
     EXECUTE("EXECUTE", "EXECUTE parameters", "EXECUTE parameter", Allowed.NOTHING),
+    AS_OF("AS OF", "FOR SYSTEM_TIME", "FOR SYSTEM_TIME", Allowed.NOTHING),
     CALL("CALL", "CALL arguments", null, Allowed.NOTHING),
     GENERATED(
             "GENERATED AS",

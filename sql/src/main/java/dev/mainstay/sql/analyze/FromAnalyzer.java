@@ -1,5 +1,6 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.Expression.ColumnRef;
 import dev.mainstay.sql.ast.Expression.FuncCall;
 import dev.mainstay.sql.ast.TableRef;
@@ -10,7 +11,9 @@ import dev.mainstay.sql.ast.TableRef.RangeSubselect;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableRef.RowsFromItem;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query.FromItem;
+import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,6 +49,7 @@ final class FromAnalyzer {
     static Item item(QueryScope scope, TableRef written) {
         return switch (written) {
             case RangeVar table -> table(scope, table);
+            case TableRef.RangeTableAsOf past -> pastTable(scope, past);
             case RangeSubselect subselect -> subselect(scope, subselect);
             case RangeFunction function -> Item.of(FromFunctionAnalyzer.analyze(scope, function));
             case JoinExpr join -> JoinAnalyzer.analyze(scope, join);
@@ -67,6 +71,38 @@ final class FromAnalyzer {
             }
         }
         return Item.of(RangeTable.table(scope, name));
+    }
+
+    private static Item pastTable(QueryScope scope, TableRef.RangeTableAsOf written) {
+        var name = written.relation();
+        try {
+            if (name.schemaname() == null && CteAnalyzer.reference(scope, name) != null) {
+                throw SqlException.unsupported("FOR SYSTEM_TIME on a WITH query");
+            }
+            var past = scope.analysis.context.past().find(name, point(scope, written.point()));
+            return Item.of(
+                    past == null
+                            ? RangeTable.table(scope, name)
+                            : RangeTable.past(scope, past, name.alias()));
+        } catch (SqlException e) {
+            throw e.at(name.location() + 1);
+        }
+    }
+
+    /// Analyzes the point of AS OF in a scope of its own, since it is evaluated before the
+    /// statement runs.
+    private static Expr point(QueryScope scope, Expression written) {
+        var point =
+                ExpressionAnalyzer.analyze(
+                        new QueryScope(scope.analysis, null), written, ExpressionKind.AS_OF);
+        int type =
+                switch (point.type()) {
+                    case Oids.PG_LSN -> Oids.PG_LSN;
+                    case Oids.TEXT, Oids.VARCHAR -> Oids.TEXT;
+                    case Oids.UNKNOWN -> point instanceof Expr.Const ? Oids.TEXT : Oids.TIMESTAMPTZ;
+                    default -> Oids.TIMESTAMPTZ;
+                };
+        return scope.analysis.coercions.toSpecific(point, type, ExpressionKind.AS_OF.title);
     }
 
     private static RangeFunction variable(RangeVar name, List<String> rows) {

@@ -214,7 +214,7 @@ final class GroupingCheck {
         if (!(scope.entry(column.entry()) instanceof RangeEntry.Table table)) {
             return false;
         }
-        var relation = scope.analysis.catalog.relation(table.relation());
+        var relation = table.descriptor(scope.analysis.catalog);
         if (relation == null) {
             return false;
         }

@@ -130,6 +130,9 @@ final class LockingClauseAnalyzer {
     /// Adds a row mark. Of several clauses for one table, the strongest lock and the least patient
     /// wait policy win.
     private static void mark(Query query, LockingClause clause, int entry, boolean isPushedDown) {
+        if (query.range.get(entry - 1) instanceof RangeEntry.Table table && table.past() != null) {
+            throw unsupported(name(clause) + " cannot be applied to a table with FOR SYSTEM_TIME");
+        }
         var strength = clause.strength();
         var waiting = clause.waitPolicy();
         for (int i = 0; i < query.rowMarks.size(); i++) {

@@ -2,6 +2,7 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.TableRef.Alias;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -57,6 +58,22 @@ final class RangeTable {
             boolean isOnly,
             @Nullable Alias alias,
             boolean isInFrom) {
+        return scope.add(
+                entry(relation, isOnly, alias, isInFrom, null), alias == null ? relation.oid() : 0);
+    }
+
+    static NamespaceItem past(QueryScope scope, PastTable table, @Nullable Alias alias) {
+        var relation = table.descriptor();
+        return scope.add(
+                entry(relation, false, alias, true, table), alias == null ? relation.oid() : 0);
+    }
+
+    private static RangeEntry.Table entry(
+            Relation relation,
+            boolean isOnly,
+            @Nullable Alias alias,
+            boolean isInFrom,
+            @Nullable PastTable past) {
         int count = relation.columns().size();
         var names = new ArrayList<String>(count);
         var types = new ArrayList<Integer>(count);
@@ -68,10 +85,15 @@ final class RangeTable {
         }
         var shown = alias == null ? relation.name() : alias.aliasname();
         rename("table", shown, names, alias);
-        var entry =
-                new RangeEntry.Table(
-                        relation.oid(), isOnly, shown, names, types, typmods, isInFrom);
-        return scope.add(entry, alias == null ? relation.oid() : 0);
+        return new RangeEntry.Table(
+                past == null ? relation.oid() : 0,
+                isOnly,
+                shown,
+                names,
+                types,
+                typmods,
+                isInFrom,
+                past);
     }
 
     static NamespaceItem view(QueryScope scope, Relation view, @Nullable Alias alias) {

@@ -13,7 +13,7 @@
 /// [UpdateAnalyzer], [DeleteAnalyzer], [MergeAnalyzer], [ProcedureCallAnalyzer].
 ///
 /// **FROM and WITH:** [FromAnalyzer], [JoinAnalyzer], [FromFunctionAnalyzer], [RangeTable],
-/// [NamespaceItem], [ViewExpander], [CteAnalyzer], [CteItem], [SearchCycleClauses],
+/// [PastTables], [NamespaceItem], [ViewExpander], [CteAnalyzer], [CteItem], [SearchCycleClauses],
 /// [SearchCycleRewrite].
 ///
 /// **Other clauses:** [TargetListAnalyzer], [ResultColumnNames], [ColumnOrigins],

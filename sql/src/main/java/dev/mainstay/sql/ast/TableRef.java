@@ -38,6 +38,14 @@ public sealed interface TableRef {
         }
     }
 
+    /// `relation FOR SYSTEM_TIME AS OF point`
+    record RangeTableAsOf(RangeVar relation, Expression point) implements TableRef {
+        @Override
+        public @Nullable Alias alias() {
+            return relation.alias();
+        }
+    }
+
     record RangeSubselect(boolean lateral, SelectStmt subquery, @Nullable Alias alias)
             implements TableRef {}
 

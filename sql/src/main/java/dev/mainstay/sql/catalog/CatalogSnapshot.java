@@ -32,6 +32,11 @@ public final class CatalogSnapshot implements CatalogView {
     /// Null unless this catalog is newer than its transaction's snapshot.
     private final @Nullable Sources sources;
 
+    /// Null unless this catalog describes a past revision.
+    private final @Nullable Past past;
+
+    private record Past(long revision, CatalogSnapshot present) {}
+
     /// The catalog of a fixed snapshot, and the newest catalog before its adjustment to that
     /// snapshot.
     private record Sources(CatalogSnapshot seen, CatalogSnapshot newest) {}
@@ -42,8 +47,10 @@ public final class CatalogSnapshot implements CatalogView {
             long epoch,
             List<Integer> searchPath,
             int creationNamespace,
-            @Nullable Sources sources) {
+            @Nullable Sources sources,
+            @Nullable Past past) {
         this.database = database;
+        this.past = past;
         this.sources = sources;
         this.contents = contents;
         this.epoch = epoch;
@@ -59,6 +66,7 @@ public final class CatalogSnapshot implements CatalogView {
                 0,
                 DEFAULT_SEARCH_PATH,
                 BuiltInObjects.PUBLIC,
+                null,
                 null);
     }
 
@@ -80,6 +88,7 @@ public final class CatalogSnapshot implements CatalogView {
                 nextEpoch,
                 DEFAULT_SEARCH_PATH,
                 BuiltInObjects.PUBLIC,
+                null,
                 null);
     }
 
@@ -93,7 +102,30 @@ public final class CatalogSnapshot implements CatalogView {
                 epoch,
                 searchPath,
                 creationNamespace,
-                new Sources(seen, newest));
+                new Sources(seen, newest),
+                past);
+    }
+
+    /// Returns this catalog as that of a past revision.
+    CatalogSnapshot asOf(long revision, CatalogSnapshot present) {
+        return new CatalogSnapshot(
+                database,
+                contents,
+                epoch,
+                searchPath,
+                creationNamespace,
+                sources,
+                new Past(revision, present));
+    }
+
+    @Override
+    public long pastRevision() {
+        return past == null ? 0 : past.revision;
+    }
+
+    /// Returns the catalog whose roles and rights a past catalog has, or else this catalog.
+    CatalogSnapshot present() {
+        return past == null ? this : past.present;
     }
 
     /// Returns the keys under which the catalogs have different objects. That is quick for two
@@ -116,7 +148,8 @@ public final class CatalogSnapshot implements CatalogView {
 
     /// Returns the same catalog with another [CatalogView#searchPath].
     public CatalogSnapshot withSearchPath(List<Integer> path, int creation) {
-        return new CatalogSnapshot(database, contents, epoch, List.copyOf(path), creation, sources);
+        return new CatalogSnapshot(
+                database, contents, epoch, List.copyOf(path), creation, sources, past);
     }
 
     /// Returns the settings of ALTER SYSTEM.

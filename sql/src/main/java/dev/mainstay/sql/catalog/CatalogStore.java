@@ -25,6 +25,8 @@ public final class CatalogStore {
 
     private final String member;
 
+    final CatalogHistory history = new CatalogHistory();
+
     /// Creates the store of a node without a member name, to which no per-node setting applies.
     public CatalogStore() {
         this("");

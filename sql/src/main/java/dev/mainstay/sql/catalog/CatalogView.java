@@ -227,6 +227,12 @@ public interface CatalogView {
         }
     }
 
+    /// Returns the revision that this catalog describes if it is a [PastCatalog], else 0. The rows
+    /// of its tables must be read as of that revision.
+    default long pastRevision() {
+        return 0;
+    }
+
     /// Returns the catalog as of the transaction's snapshot, which the tables of `pg_catalog` show.
     default CatalogView ofSnapshot() {
         return this;

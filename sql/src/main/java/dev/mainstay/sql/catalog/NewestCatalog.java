@@ -94,7 +94,7 @@ public final class NewestCatalog {
 
     /// Returns whether an index has no stored SQL, which might name objects that have been renamed
     /// since.
-    private static boolean isPlain(Index index) {
+    static boolean isPlain(Index index) {
         return index.predicate() == null
                 && index.parts().stream().allMatch(part -> part.expression() == null);
     }

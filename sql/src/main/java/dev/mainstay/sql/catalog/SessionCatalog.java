@@ -1,6 +1,7 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
@@ -50,6 +51,9 @@ public final class SessionCatalog {
     private record Merged(long seen, long newest, CatalogSnapshot snapshot) {}
 
     private @Nullable Merged merged;
+
+    /// The last result of [#past].
+    private @Nullable CatalogSnapshot past;
 
     public SessionCatalog(CatalogStore store) {
         this.store = store;
@@ -103,11 +107,30 @@ public final class SessionCatalog {
                     }
                 }
             }
-            var both = newest.with(objects.keySet(), objects::get, -CHANGES.incrementAndGet());
+            var both = newest.with(objects.keySet(), objects::get, newEpoch());
             known = new Merged(seen.epoch(), newest.epoch(), both.over(seen, newest));
             merged = known;
         }
         return known.snapshot;
+    }
+
+    /// Returns the catalog of a past revision for the transaction's current statement.
+    public CatalogSnapshot past(Transaction transaction, CatalogSnapshot present, long revision) {
+        var known = past;
+        if (known == null
+                || known.pastRevision() != revision
+                || known.present().epoch() != present.epoch()) {
+            try (var state = PastState.open(transaction, revision)) {
+                known = PastCatalog.of(state, present, store.history);
+            }
+            past = known;
+        }
+        return known;
+    }
+
+    /// Returns an epoch that no other catalog has.
+    static long newEpoch() {
+        return -CHANGES.incrementAndGet();
     }
 
     /// Returns the newest committed catalog of a database that this node has.
@@ -157,7 +180,7 @@ public final class SessionCatalog {
                                         ? CatalogStore.decode(
                                                 key, transaction.get(stored(transaction, key)))
                                         : committed.object(key),
-                        -CHANGES.incrementAndGet());
+                        newEpoch());
     }
 
     /// Returns the catalog of the transaction's snapshot, without its own changes.

@@ -14,6 +14,7 @@
 /// - Snapshots: [CatalogStore], [CatalogCache], [SessionCatalog], [CatalogSnapshot],
 ///   [CatalogContents], [UserTypes], [NewestCatalog], [CatalogHistory], [CatalogChangedException],
 ///   [CatalogChange], [PersistentMap], [MentionedOids].
+/// - The past: [PastCatalog], [PastTable].
 /// - Disk format: [CatalogKeys], [NameKeys], [CatalogCodec], [RelationCodec], [RoutineCodec],
 ///   [CatalogFieldWriter], [CatalogFieldReader], [KeyVersions].
 /// - Built in: [BuiltInObjects], [SystemRelations], [SystemViews], [ClusterRelations], [EtcdTable].

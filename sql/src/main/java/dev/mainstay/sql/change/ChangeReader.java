@@ -65,6 +65,9 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         this.env = env;
         this.request = request;
         present = env.catalog();
+        if (present.pastRevision() != 0) {
+            throw SqlException.unsupported("ha.changes() while ha.as_of is set");
+        }
         deadline = System.nanoTime() + TimeUnit.MICROSECONDS.toNanos(request.waitMicros());
         var after = request.after();
         if (after == null) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.PastTables;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.table.TableRewrite;
@@ -13,4 +14,5 @@ public record DdlContext(
         Transaction transaction,
         SessionCatalog catalog,
         Env env,
-        TableRewrite rewrite) {}
+        TableRewrite rewrite,
+        PastTables past) {}

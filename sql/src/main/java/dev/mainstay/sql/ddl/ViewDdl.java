@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.Collations;
+import dev.mainstay.sql.analyze.PastTables;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.TableStmt.CreateTableAsStmt;
@@ -37,14 +38,14 @@ final class ViewDdl {
         this.ddl = ddl;
     }
 
-    private Query analyze(PreparableStmt statement, boolean isRun) {
-        var context = ddl.analyzer();
+    private Query analyze(PreparableStmt statement, boolean isRun, boolean isStored) {
+        var context = ddl.analyzer().withPast(isStored ? PastTables.REFUSED : ddl.context.past());
         return (isRun ? new Analyzer(context) : Analyzer.forDefinitions(context))
                 .analyze(statement);
     }
 
     void create(ViewStmt statement) {
-        var query = analyze(statement.query(), false);
+        var query = analyze(statement.query(), false, true);
         ddl.locks.lockSources(query);
         checkNoWritingCte(query, "views must not contain");
         var columns = columns(query, statement.aliases(), "view");
@@ -147,7 +148,7 @@ final class ViewDdl {
         if (expression instanceof Expr.Var variable
                 && variable.attribute() > 0
                 && query.range.get(variable.entry() - 1) instanceof RangeEntry.Table table) {
-            var relation = ddl.view().relation(table.relation());
+            var relation = table.descriptor(ddl.view());
             if (relation != null) {
                 return relation.column(variable.attribute()).collation();
             }
@@ -215,7 +216,11 @@ final class ViewDdl {
         if (!(statement.query() instanceof PreparableStmt select)) {
             throw SqlException.unsupported("CREATE TABLE AS EXECUTE");
         }
-        var query = analyze(select, !statement.into().skipData());
+        var query =
+                analyze(
+                        select,
+                        !statement.into().skipData(),
+                        statement.objtype() == ObjectType.MATVIEW);
         ddl.locks.lockSources(query);
         var into = statement.into();
         var name = into.rel();

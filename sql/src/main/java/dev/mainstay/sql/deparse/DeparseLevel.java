@@ -63,7 +63,7 @@ final class DeparseLevel {
         for (var alias : aliases) {
             query.range.add(
                     new RangeEntry.Table(
-                            relation.oid(), false, alias, columns, types, typmods, true));
+                            relation.oid(), false, alias, columns, types, typmods, true, null));
         }
         return new DeparseLevel(names, query, null, List.of());
     }

@@ -132,7 +132,9 @@ final class FromParser {
             throw t.syntaxError();
         }
         var relation = relation(t);
+        var point = asOf(t);
         var alias = alias(t);
+        point = point == null ? asOf(t) : point;
         var table =
                 new RangeVar(
                         relation.catalogname(),
@@ -142,7 +144,20 @@ final class FromParser {
                         relation.relpersistence(),
                         alias,
                         relation.location());
+        if (point != null) {
+            return new TableRef.RangeTableAsOf(table, point);
+        }
         return t.is(TABLESAMPLE) ? sample(t, table) : table;
+    }
+
+    /// Parses FOR SYSTEM_TIME AS OF if it follows. Any other FOR begins a locking clause or a loop.
+    private static @Nullable Expression asOf(Tokens t) {
+        if (!t.is(FOR, IDENT) || !t.value(1).equals("system_time")) {
+            return null;
+        }
+        t.skip(2);
+        t.expect(AS, OF);
+        return ExpressionParser.any(t);
     }
 
     private static boolean isFunction(Tokens t) {

@@ -42,12 +42,12 @@ final class ColumnEstimates {
                         && column.entry() > 0
                         && column.entry() <= level.entries()
                         && level.member(column.entry()).entry() instanceof RangeEntry.Table table
-                ? level.planning.relation(table.relation())
+                ? level.planning.relation(table)
                 : null;
     }
 
     static double rows(PlanContext context, Relation relation) {
-        var known = context.statistics().table(relation.oid());
+        var known = context.statistics(relation);
         if (known != null) {
             return Math.max(1, known.rows());
         }
@@ -67,8 +67,7 @@ final class ColumnEstimates {
                     : level.expressionStatistics.get(inner(expression));
         }
         var relation = relation(column);
-        var known =
-                relation == null ? null : level.planning.context.statistics().table(relation.oid());
+        var known = relation == null ? null : level.planning.context.statistics(relation);
         return known == null ? null : known.column(column.attribute());
     }
 
@@ -89,7 +88,7 @@ final class ColumnEstimates {
                 continue;
             }
             double rows = rows(index.relation());
-            var table = level.planning.context.statistics().table(index.relation().oid());
+            var table = level.planning.context.statistics(index.relation());
             var known =
                     table == null
                             ? null

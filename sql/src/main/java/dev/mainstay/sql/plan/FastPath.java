@@ -44,7 +44,7 @@ final class FastPath {
                 || query.where == null) {
             return null;
         }
-        var table = context.catalog().relation(entry.relation());
+        var table = entry.descriptor(context.catalog());
         if (table == null || table.kind() != RelationKind.TABLE) {
             return null;
         }

@@ -202,7 +202,7 @@ final class FromPlanner {
         for (long rest = graph.tables; rest != 0; rest &= rest - 1) {
             int entry = level.entry(rest & -rest);
             if (level.member(entry).entry() instanceof RangeEntry.Table source) {
-                var stored = level.planning.relation(source.relation());
+                var stored = level.planning.relation(source);
                 var table =
                         new BaseTable(
                                 level,

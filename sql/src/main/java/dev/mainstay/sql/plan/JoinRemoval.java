@@ -57,9 +57,7 @@ final class JoinRemoval {
     private boolean isUnique(int entry, List<Expr> conditions) {
         var source = level.member(entry).entry();
         var relation =
-                source instanceof RangeEntry.Table stored
-                        ? level.planning.relation(stored.relation())
-                        : null;
+                source instanceof RangeEntry.Table stored ? level.planning.relation(stored) : null;
         var table = new BaseTable(level, entry, List.of(), List.of(), relation, null, List.of());
         var compared = new ArrayList<Expr>();
         for (var condition : conditions) {

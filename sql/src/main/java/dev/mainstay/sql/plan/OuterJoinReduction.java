@@ -211,7 +211,7 @@ final class OuterJoinReduction {
                 && column.attribute() > 0
                 && level.placeholder(column.entry()) == null
                 && level.member(column.entry()).entry() instanceof RangeEntry.Table table
-                && level.planning.relation(table.relation()).column(column.attribute()).isNotNull();
+                && level.planning.relation(table).column(column.attribute()).isNotNull();
     }
 
     /// Returns whether one of the conditions compares this very column by a strict operator.

@@ -15,6 +15,10 @@ public interface PlanContext {
         return Statistics.NONE;
     }
 
+    default Statistics.@Nullable Table statistics(Relation table) {
+        return statistics().table(table.oid());
+    }
+
     /// Evaluates an expression of constants and immutable functions. Returns null if it must wait
     /// for execution. Errors propagate, as in PostgreSQL.
     default Expr.@Nullable Const fold(Expr expression) {

@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -55,6 +56,10 @@ final class PlannerState {
     int add(Plan subPlan) {
         subPlans.add(subPlan);
         return subPlans.size() - 1;
+    }
+
+    Relation relation(RangeEntry.Table table) {
+        return table.past() == null ? relation(table.relation()) : table.past().descriptor();
     }
 
     /// Returns a relation, and records that the plan depends on it.

@@ -70,7 +70,7 @@ final class RecheckPlanner {
 
     private Expr witness(int entry) {
         if (level.member(entry).entry() instanceof RangeEntry.Table table
-                && !SystemTableEstimates.isComputed(level.planning.relation(table.relation()))) {
+                && !SystemTableEstimates.isComputed(level.planning.relation(table))) {
             return RowLockPlanner.key(entry);
         }
         var column = level.addPlaceholder(Simplifier.TRUE, level.bits(entry));

@@ -86,7 +86,7 @@ final class RowLockPlanner {
             var table = (RangeEntry.Table) level.member(entry).entry();
             locks.add(
                     new Plan.Lock(
-                            level.planning.relation(table.relation()),
+                            level.planning.relation(table),
                             step.layout().indexOf(key(entry)),
                             mark.strength(),
                             mark.waiting()));

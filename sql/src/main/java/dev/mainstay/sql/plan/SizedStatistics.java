@@ -49,7 +49,8 @@ public final class SizedStatistics implements Statistics {
         return sized;
     }
 
-    private @Nullable Table sized(Relation relation, @Nullable Table known) {
+    /// Returns `known`, or an estimate by size if that is much larger.
+    public @Nullable Table sized(Relation relation, @Nullable Table known) {
         double width = ROW_BYTES;
         for (var column : relation.columns()) {
             width += column.isDropped() ? 0 : Costs.width(column.type(), column.typmod());

@@ -1,6 +1,10 @@
 package dev.mainstay.sql.query;
 
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.PastTable;
+import dev.mainstay.sql.catalog.Relation;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// An entry of the range table (PostgreSQL's `RangeTblEntry`). `columns` has the column names in
 /// attribute order; a dropped column has the empty name.
@@ -20,6 +24,9 @@ public sealed interface RangeEntry {
     }
 
     /// A stored or a system table.
+    ///
+    /// @param relation 0 for a table of the past, so that no look-up finds today's in its place
+    /// @param past the table of FOR SYSTEM_TIME AS OF, else null
     record Table(
             int relation,
             boolean isOnly,
@@ -27,8 +34,14 @@ public sealed interface RangeEntry {
             List<String> columns,
             List<Integer> types,
             List<Integer> typmods,
-            boolean isInFrom)
-            implements RangeEntry {}
+            boolean isInFrom,
+            @Nullable PastTable past)
+            implements RangeEntry {
+        /// Returns the table's descriptor, or null if the catalog has none.
+        public @Nullable Relation descriptor(CatalogView catalog) {
+            return past == null ? catalog.relation(relation) : past.descriptor();
+        }
+    }
 
     /// A subquery, or a view (`view` is its oid, else 0).
     record Subquery(

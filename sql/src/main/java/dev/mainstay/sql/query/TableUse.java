@@ -1,6 +1,8 @@
 package dev.mainstay.sql.query;
 
+import dev.mainstay.sql.catalog.PastTable;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The privileges and the lock that a query needs on one table or view.
 ///
@@ -9,13 +11,26 @@ import java.util.Set;
 /// @param read the numbers of the columns read, 0 for the whole row; if there are none, SELECT on
 ///   any column is enough
 /// @param written the columns that INSERT or UPDATE assigns
+/// @param past the table of FOR SYSTEM_TIME AS OF, for which `relation` is 0; else null
 public record TableUse(
         int relation,
         int asOwnerOf,
         Purpose purpose,
         String privileges,
         Set<Integer> read,
-        Set<Integer> written) {
+        Set<Integer> written,
+        @Nullable PastTable past) {
+
+    public TableUse(
+            int relation,
+            int asOwnerOf,
+            Purpose purpose,
+            String privileges,
+            Set<Integer> read,
+            Set<Integer> written) {
+        this(relation, asOwnerOf, purpose, privileges, read, written, null);
+    }
+
     /// The kind of access, which decides the mode of the table lock.
     public enum Purpose {
         READ,

@@ -111,6 +111,10 @@ public final class TableUses {
     private void add(Level level, RangeEntry.Table table, int entry) {
         var query = level.query;
         var read = level.read.get(entry - 1);
+        if (table.past() != null) {
+            found.add(new TableUse(0, 0, TableUse.Purpose.READ, "r", read, Set.of(), table.past()));
+            return;
+        }
         if (entry != query.resultEntry) {
             addRead(table.relation(), level.asOwnerOf, locks(query, entry), read);
             return;

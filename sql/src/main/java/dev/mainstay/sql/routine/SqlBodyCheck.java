@@ -2,6 +2,7 @@ package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
+import dev.mainstay.sql.analyze.PastTables;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
@@ -57,7 +58,9 @@ final class SqlBodyCheck {
     private Analyzer analyzer() {
         var types = body.code().parameterTypes();
         var shapes = new RecordShapes(body.names(), new @Nullable Object[types.size()], true);
-        return new Analyzer(new AnalyzerContext(catalog, formats, types, shapes));
+        return new Analyzer(
+                new AnalyzerContext(catalog, formats, types, shapes)
+                        .withPast(PastTables.AS_PRESENT));
     }
 
     private static @Nullable List<Query.Target> outputs(Query query) {

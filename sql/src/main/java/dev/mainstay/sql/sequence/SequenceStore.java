@@ -22,6 +22,7 @@ final class SequenceStore {
     /// The state of a sequence. While `isCalled` is false, the next value is `last` itself.
     public record Position(long last, boolean isCalled) {}
 
+    private static final int STAMP_OFFSET = 9;
     private static final int BLOCK_MIN = 32;
     private static final int BLOCK_MAX = 4_096;
     private static final long BUSY_NANOS = 100_000_000;
@@ -170,14 +171,21 @@ final class SequenceStore {
     /// Returns the true position: the one in memory, unless another node has written since.
     private static Position position(
             SequenceDefinition target, Block block, @Nullable StoredRow row) {
+        var known = block.position;
+        boolean isOwn =
+                row != null
+                        && ByteBuffer.wrap(row.value()).getLong(row.offset() + STAMP_OFFSET)
+                                == block.stamp;
+        return known != null && isOwn ? known : stored(target, row);
+    }
+
+    static Position stored(SequenceDefinition target, @Nullable StoredRow row) {
         if (row == null) {
             return new Position(target.definition().first(), false);
         }
         var stored = ByteBuffer.wrap(row.value());
         stored.position(row.offset());
-        var position = new Position(stored.getLong(), stored.get() != 0);
-        var known = block.position;
-        return known != null && stored.getLong() == block.stamp ? known : position;
+        return new Position(stored.getLong(), stored.get() != 0);
     }
 
     /// Stores the first position of a sequence that a transaction creates.

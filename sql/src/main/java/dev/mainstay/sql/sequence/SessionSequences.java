@@ -7,6 +7,9 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.Sequences;
+import dev.mainstay.sql.table.TableLayout;
+import dev.mainstay.sql.txn.DeadRanges;
+import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.HashMap;
 import java.util.Map;
@@ -126,8 +129,31 @@ public final class SessionSequences implements Sequences {
 
     @Override
     public State state(int sequence) {
-        var now = allocator.state(relation(sequence), env.session().backend().isStandby());
+        var relation = relation(sequence);
+        var past = env.catalog().pastRevision() == 0 ? null : past(relation);
+        if (past != null) {
+            return new State(past.last(), 0, past.isCalled());
+        }
+        var now = allocator.state(relation, env.session().backend().isStandby());
         return new State(now.last(), now.reserved(), now.isCalled());
+    }
+
+    /// Returns the position under `ha.as_of`: the end of the block that was reserved then, since
+    /// single values leave no history. Returns null if that block is still in use, and today's
+    /// position is closer.
+    private SequenceStore.@Nullable Position past(Relation sequence) {
+        var transaction = env.session().current().transaction();
+        try (var state = PastState.open(transaction, env.catalog().pastRevision())) {
+            var key = TableLayout.prefix(sequence.storage());
+            if (state.isPurged(key)) {
+                throw DeadRanges.purged(sequence.name());
+            }
+            var then = state.get(key);
+            var now = transaction.getNewest(key);
+            return then != null && then.isSame(now)
+                    ? null
+                    : SequenceStore.stored(SequenceDefinition.of(sequence), then);
+        }
     }
 
     @Override

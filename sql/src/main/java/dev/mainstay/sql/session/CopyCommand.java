@@ -73,6 +73,7 @@ final class CopyCommand {
             var table = context.engine().relation(name, context.work());
             context.block.checkNotStandby("COPY");
             context.block.checkWritable("COPY FROM");
+            context.asOf.checkPresent("COPY FROM");
             checkTarget(table);
             var numbers = columns(statement, table).stream().map(Relation.Column::number).toList();
             AccessControl.checkInsert(context.view(), context.state.currentRole(), table, numbers);

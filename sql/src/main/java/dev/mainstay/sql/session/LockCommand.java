@@ -29,6 +29,9 @@ final class LockCommand {
         if (statement.mode() > TableLockMode.ROW_EXCLUSIVE) {
             context.block.checkNotStandby("LOCK TABLE");
         }
+        if (statement.mode() != TableLockMode.ACCESS_SHARE) {
+            context.asOf.checkPresent("LOCK TABLE");
+        }
         context.beginStatement(true);
         for (var name : statement.relations()) {
             lockBehind(lockNamed(name, statement), statement, new HashSet<>());
@@ -97,8 +100,8 @@ final class LockCommand {
                         ? "r"
                         : mode == TableLockMode.ROW_EXCLUSIVE ? "awdD" : "wdD";
         AccessControl.checkAny(context.view(), role, relation, privileges);
-        if (context.block.isStandby()) {
-            // A session on a standby takes no table locks.
+        if (context.block.isStandby() || context.asOf.isPast()) {
+            // A session on a standby takes no table locks, and the past needs none.
             return;
         }
         var wait = statement.nowait() ? LockWait.NEVER : LockWait.BLOCK;

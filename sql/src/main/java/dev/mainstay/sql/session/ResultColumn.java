@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.type.PgType;
+import java.util.List;
 
 /// A result column, as RowDescription describes it.
 ///
@@ -10,5 +11,22 @@ public record ResultColumn(String name, PgType type, int typmod, int table, int 
 
     public ResultColumn(String name, PgType type) {
         this(name, type, -1, 0, 0);
+    }
+
+    /// Returns whether a client that knows the columns `old` can take rows with the columns `now`.
+    public static boolean haveSameShape(List<ResultColumn> old, List<ResultColumn> now) {
+        if (old.size() != now.size()) {
+            return false;
+        }
+        for (int i = 0; i < old.size(); i++) {
+            var a = old.get(i);
+            var b = now.get(i);
+            if (a.type().oid() != b.type().oid()
+                    || a.typmod() != b.typmod()
+                    || !a.name().equals(b.name())) {
+                return false;
+            }
+        }
+        return true;
     }
 }

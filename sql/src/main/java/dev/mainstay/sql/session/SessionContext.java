@@ -63,6 +63,7 @@ final class SessionContext {
     final StatementDispatcher dispatcher;
     private final CommitWait commitWait = new CommitWait(this);
     final LostCommitReport lostCommits = new LostCommitReport(this);
+    final SessionAsOf asOf = new SessionAsOf(this);
 
     /// Whether the current statement shares an implicit transaction with other statements.
     boolean isInImplicitBlock;

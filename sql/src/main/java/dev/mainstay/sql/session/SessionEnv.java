@@ -38,6 +38,7 @@ final class SessionEnv implements Env {
     void begin(Transaction present) {
         transaction = present;
         view = null;
+        context.asOf.beginStatement();
     }
 
     /// Sets `statement_timestamp()` when a client's message arrives.
@@ -74,16 +75,18 @@ final class SessionEnv implements Env {
             if (transaction == null) {
                 throw new IllegalStateException("no statement has begun");
             }
-            known = path.apply(context.catalog.current(transaction, context.node.transactions()));
+            var present = context.catalog.current(transaction, context.node.transactions());
+            known = path.apply(context.asOf.apply(transaction, present));
             view = known;
         }
         return known;
     }
 
-    /// Returns the current statement's catalog or, between transactions, the newest catalog.
+    /// Returns the current statement's catalog or, between transactions and under `ha.as_of`, the
+    /// newest catalog.
     CatalogView latestCatalog() {
         var present = transaction;
-        return present != null && present.equals(context.block.begun())
+        return present != null && present.equals(context.block.begun()) && !context.asOf.isPast()
                 ? catalog()
                 : context.node.currentCatalog(context.databaseOid);
     }

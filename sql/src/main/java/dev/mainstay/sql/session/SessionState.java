@@ -8,10 +8,12 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Backend;
 import dev.mainstay.sql.service.Cluster;
+import dev.mainstay.sql.setting.AsOfSetting;
 import dev.mainstay.sql.setting.LsnSetting;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
+import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.type.ObjectNames;
 import java.util.Collection;
@@ -299,22 +301,18 @@ final class SessionState implements Backend, SessionSettings.Session {
             case "is_superuser" -> onOff(chosen().wasSuperuser());
             case "in_hot_standby" -> onOff(isStandby());
             case "transaction_isolation" -> context.block.modes().isolation();
-            case "transaction_read_only" -> onOff(context.block.modes().isReadOnly());
+            case "transaction_read_only" ->
+                    onOff(
+                            context.block.modes().isReadOnly()
+                                    || !context.settings.get(AsOfSetting.NAME).isEmpty());
             case "transaction_deferrable" -> onOff(context.block.modes().isDeferrable());
             case "seed" -> "unavailable";
             case "primary_conninfo" -> primary();
-            case "config_file",
-                    "data_directory",
-                    "hba_file",
-                    "listen_addresses",
-                    "ssl",
-                    "ssl_ca_file",
-                    "ssl_cert_file",
-                    "ssl_crl_file",
-                    "ssl_key_file" ->
-                    context.env.engine().cluster().nodeSettings().get(name);
             case "ha.last_commit_lsn" -> LsnSetting.show(context.block.committedLsn());
-            default -> null;
+            default ->
+                    SettingRules.isOfNode(name, this::systemValues)
+                            ? context.env.engine().cluster().nodeSettings().get(name)
+                            : null;
         };
     }
 
@@ -346,6 +344,10 @@ final class SessionState implements Backend, SessionSettings.Session {
             case "seed" -> context.env.seed(Double.parseDouble(value));
             case "synchronous_commit" -> {
                 checkDurable(value);
+                return value;
+            }
+            case AsOfSetting.NAME -> {
+                context.asOf.accept(value);
                 return value;
             }
             case "ha.idempotency_key" -> {

@@ -200,7 +200,7 @@ final class StatementCompiler {
     /// Returns false if the statement must be planned again.
     private boolean lockTables(Prepared prepared) {
         var block = context.block;
-        if (block.isLocal() || block.isStandby()) {
+        if (block.isLocal() || block.isStandby() || context.asOf.isPast()) {
             block.keepSnapshot();
             return true;
         }
@@ -218,18 +218,6 @@ final class StatementCompiler {
         if (old == null || now == null) {
             return old == null && now == null;
         }
-        if (old.size() != now.size()) {
-            return false;
-        }
-        for (int i = 0; i < old.size(); i++) {
-            var a = old.get(i);
-            var b = now.get(i);
-            if (a.type().oid() != b.type().oid()
-                    || a.typmod() != b.typmod()
-                    || !a.name().equals(b.name())) {
-                return false;
-            }
-        }
-        return true;
+        return ResultColumn.haveSameShape(old, now);
     }
 }

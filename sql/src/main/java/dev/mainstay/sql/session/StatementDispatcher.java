@@ -195,6 +195,7 @@ final class StatementDispatcher {
                 || statement instanceof ObjectStmt.DropdbStmt) {
             checkAlone(tag);
         }
+        context.asOf.checkPresent(tag);
         if (!context.block.isStandby()
                 || !TemporarySchema.changesOnlyTemporary(context, statement)) {
             checkMayDefine(statement, tag);

@@ -70,6 +70,7 @@ final class TemporarySchema {
             return;
         }
         context.beginStatement(false);
+        context.asOf.suspend();
         try {
             context.transaction().deferred().set(null, false);
             context.env.setQuiet(true);
@@ -87,6 +88,7 @@ final class TemporarySchema {
     /// node went down.
     static void dropLeftovers(SessionContext context) {
         context.beginStatement(true);
+        context.asOf.suspend();
         var left = context.view().namespaces().stream().filter(s -> isLeft(context, s)).toList();
         for (var schema : left) {
             context.catalog.setTemporaryNamespace(schema.oid());
@@ -112,6 +114,7 @@ final class TemporarySchema {
             return;
         }
         context.beginStatement(true);
+        context.asOf.suspend();
         var schema = context.view().namespace(oid);
         if (schema == null) {
             return;

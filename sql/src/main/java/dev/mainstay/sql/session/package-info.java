@@ -10,7 +10,8 @@
 ///   [RunningStatement], [CommandTag].
 /// - Utility statements: the classes named `…Command` and `…Commands`, [FreshTable], [AlterNode].
 /// - Session state: [SessionContext], [SessionState], [SessionEnv], [SessionRole],
-///   [InitialSettings], [SearchPath], [ReadMode], [TemporarySchema], [HeldAdvisoryLocks].
+///   [InitialSettings], [SearchPath], [ReadMode], [SessionAsOf], [TemporarySchema],
+///   [HeldAdvisoryLocks].
 /// - Transactions: [TransactionBlock], [Savepoint], [SessionPhases], [CommitWait],
 ///   [LostCommitReport].
 /// - Calling functions: [SessionRoutineHost], [RoutineSessionState], [SuspendedQuery],

@@ -158,12 +158,18 @@ public final class SessionSettings {
             return;
         }
         var read = SettingValueParser.read(setting, name, value);
-        var valid = SettingChecks.check(setting, name, read, get(key));
+        var valid = check(setting, name, read);
         var checked = SettingEffects.supportedValue(setting.name(), valid, session::warn);
         var kept = session.accept(setting, checked, isLocal);
         if (kept != null) {
             put(key, kept, isLocal);
         }
+    }
+
+    private String check(Setting setting, String name, String value) {
+        return setting.name().equals(AsOfSetting.NAME)
+                ? AsOfSetting.normalize(value, this::formats)
+                : SettingChecks.check(setting, name, value, get(setting.name()));
     }
 
     private void reset(Setting setting, boolean isLocal) {
@@ -251,9 +257,7 @@ public final class SessionSettings {
             defaults.put(
                     SettingList.key(name),
                     SettingEffects.supportedValue(
-                            setting.name(),
-                            SettingChecks.check(setting, name, read, get(setting.name())),
-                            session::warn));
+                            setting.name(), check(setting, name, read), session::warn));
         }
         changed();
     }

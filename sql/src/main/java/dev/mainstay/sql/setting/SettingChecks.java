@@ -18,6 +18,10 @@ final class SettingChecks {
         return switch (setting.name()) {
             case "DateStyle" -> DateStyles.read(setting.name(), value, current);
             case "TimeZone", "log_timezone" -> zone(setting, value);
+            case AsOfSetting.NAME ->
+                    throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "parameter \"ha.as_of\" can be set only for a session");
             case "ha.min_lsn" -> position(name, value);
             case "synchronous_standby_names" -> {
                 StandbyNames.parse(value);

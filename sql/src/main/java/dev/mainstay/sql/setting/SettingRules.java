@@ -6,6 +6,7 @@ import dev.mainstay.sql.type.ValueLimit;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// The rules for settings that need no session: which names and values are valid, and who may set
 /// them. DDL uses them for the settings of roles and functions.
@@ -38,6 +39,19 @@ public final class SettingRules {
         }
         return SettingValueParser.read(
                 setting, name, systemValues.getOrDefault(name, setting.initial()));
+    }
+
+    /// Returns whether a setting shows a value of the node's configuration file.
+    ///
+    /// @param systemValues supplies the values of ALTER SYSTEM, which override some of them
+    public static boolean isOfNode(String name, Supplier<Map<String, String>> systemValues) {
+        return switch (name) {
+            case "config_file", "data_directory", "hba_file", "listen_addresses" -> true;
+            case "ssl", "ssl_ca_file", "ssl_cert_file", "ssl_crl_file", "ssl_key_file" -> true;
+            case "ha.history_retention", "ha.history_retention_bytes" ->
+                    !systemValues.get().containsKey(name);
+            default -> false;
+        };
     }
 
     /// Validates a value without setting it. Throws 22023 if it is invalid for the setting, and

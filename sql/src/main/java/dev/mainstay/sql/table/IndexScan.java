@@ -18,6 +18,7 @@ final class IndexScan implements Rows {
 
     private final Plan.IndexScan plan;
     private final Execution execution;
+    private final ScanSource source;
     private final TableLayout layout;
     private final IndexKeys keys;
     private final ScanProjection shape;
@@ -42,7 +43,7 @@ final class IndexScan implements Rows {
     /// @param bitmapScan the rows of the plan's bitmap, if it has one
     IndexScan(
             Plan.IndexScan plan,
-            TableLayout layout,
+            ScanSource source,
             Execution execution,
             TableCounts.Counts counts,
             @Nullable Rows bitmapScan) {
@@ -50,10 +51,11 @@ final class IndexScan implements Rows {
         this.counts = counts;
         this.plan = plan;
         this.execution = execution;
-        this.layout = layout;
+        this.source = source;
+        layout = source.layout();
         keys = layout.keys(plan.index().oid());
 
-        shape = new ScanProjection(layout, plan.columns(), plan.filter(), execution.transaction());
+        shape = new ScanProjection(source, plan.columns(), plan.filter());
         filter = plan.filter() == null ? null : Evaluators.compile(plan.filter(), execution);
         seeks = new IndexSeeks(plan, keys, execution);
         var use = plan.entries();
@@ -99,7 +101,7 @@ final class IndexScan implements Rows {
     }
 
     private @Nullable Object @Nullable [] single(byte[] key) {
-        var found = execution.transaction().get(key);
+        var found = source.get(key);
         if (found == null) {
             return null;
         }
@@ -121,7 +123,7 @@ final class IndexScan implements Rows {
             }
         }
         var rowKey = IndexKeys.rowKey(layout.table().storage(), key, value, offset);
-        var stored = isInBitmap(rowKey) ? execution.transaction().get(rowKey) : null;
+        var stored = isInBitmap(rowKey) ? source.get(rowKey) : null;
         return stored == null ? null : filtered(shape.of(rowKey, stored));
     }
 
@@ -164,7 +166,7 @@ final class IndexScan implements Rows {
                 range == null
                         ? IndexKeys.endOfPrefix(prefix)
                         : new KeyBuilder().raw(prefix).raw(range.end()).toByteArray();
-        return execution.transaction().scan(begin, end, plan.isBackward());
+        return source.scan(begin, end, plan.isBackward());
     }
 
     @Override

@@ -189,7 +189,9 @@ final class RowLock implements AutoCloseable {
         if (found == LockResult.DELETED) {
             row[keyColumn] = null;
         } else if (found == LockResult.CHANGED) {
-            var shape = new ScanProjection(layout, table.attributes(), null, transaction);
+            var shape =
+                    new ScanProjection(
+                            ScanSource.ofPresent(layout, transaction), table.attributes(), null);
             @Nullable Object[] values =
                     shape.complete(shape.of(key, Objects.requireNonNull(newest)));
             for (int i = 0; i < values.length; i++) {

@@ -41,13 +41,12 @@ final class ScanProjection {
     private boolean hasLargeValues;
 
     /// @param filter the condition that the scan tests before it calls [#complete], or null
-    ScanProjection(
-            TableLayout layout, int[] columns, @Nullable Expr filter, Transaction transaction) {
-        chunks = LargeValues.chunks(transaction);
+    ScanProjection(ScanSource source, int[] columns, @Nullable Expr filter) {
+        chunks = source.chunks();
         isFiltered = column -> filter != null && LargeValues.uses(filter, 0, column);
-        this.layout = layout;
-        this.transaction = transaction;
-        this.codec = layout.codec();
+        layout = source.layout();
+        transaction = source.transaction();
+        codec = source.format();
         this.columns = columns;
         isWide = columns.length > 4;
         all = new @Nullable Object[isWide ? codec.columns() : 0];

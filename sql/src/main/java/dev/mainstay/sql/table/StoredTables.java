@@ -1,6 +1,8 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.CatalogHistory;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.Interrupts;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoredTables implements TableAccess {
 
     private final TableLayouts layouts = new TableLayouts();
+    private final CatalogHistory pastCatalogs = new CatalogHistory();
     private final RowNumbers numbers;
     final ModifiedRowCounts modified;
 
@@ -36,27 +39,23 @@ public final class StoredTables implements TableAccess {
 
     @Override
     public Rows scan(Plan.SeqScan plan, Execution execution) {
-        beginScan(plan.table(), execution);
+        var source = beginScan(plan.table(), null, execution);
         var counts = numbers.counts(execution.transaction().databaseOid()).of(plan.table().oid());
         counts.add(Kind.SCANS);
-        return new TableScan(plan, layout(plan.table(), execution), execution, counts);
+        return new TableScan(plan, source, execution, counts);
     }
 
     @Override
     public Rows scan(Plan.IndexScan plan, Execution execution) {
-        beginScan(plan.table(), execution);
         if (TidLookup.is(plan)) {
-            return new TidScan(plan, layout(plan.table(), execution), execution);
+            return new TidScan(plan, beginScan(plan.table(), null, execution), execution);
         }
+        var source = beginScan(plan.table(), plan.index(), execution);
         var counts = numbers.counts(execution.transaction().databaseOid()).of(plan.index().oid());
         counts.add(Kind.SCANS);
         var bitmap = plan.entries().bitmap();
         return new IndexScan(
-                plan,
-                layout(plan.table(), execution),
-                execution,
-                counts,
-                bitmap == null ? null : scan(bitmap, execution));
+                plan, source, execution, counts, bitmap == null ? null : scan(bitmap, execution));
     }
 
     /// Returns the counters behind `pg_stat_user_tables` and `pg_stat_user_indexes`.
@@ -89,8 +88,15 @@ public final class StoredTables implements TableAccess {
         return Math.max(modified.of(table), isNew ? liveRows.getAsLong() : 0);
     }
 
-    private static void beginScan(Relation table, Execution execution) {
-        if (table.session() == 0) {
+    /// Returns the cache of the catalogs that FOR SYSTEM_TIME AS OF has needed.
+    public CatalogHistory pastCatalogs() {
+        return pastCatalogs;
+    }
+
+    private ScanSource beginScan(
+            Relation table, Relation.@Nullable Index index, Execution execution) {
+        boolean isPast = PastTable.revision(table, execution.catalog()) != 0;
+        if (table.session() == 0 && !isPast) {
             execution.transaction().tables().beginScan(table.oid());
         }
         if (!table.isPopulated()) {
@@ -99,6 +105,9 @@ public final class StoredTables implements TableAccess {
                             "materialized view \"" + table.name() + "\" has not been populated")
                     .withHint("Use the REFRESH MATERIALIZED VIEW command.");
         }
+        return isPast
+                ? ScanSource.ofPast(table, index, execution, pastCatalogs)
+                : ScanSource.ofPresent(layout(table, execution), execution.transaction());
     }
 
     @Override

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class TableScan implements Rows {
 
     private final Execution execution;
-    private final TableLayout layout;
+    private final ScanSource source;
+
     private final ScanProjection shape;
     private final TableCounts.Counts counts;
 
@@ -24,19 +25,20 @@ final class TableScan implements Rows {
     private @Nullable KeyCursor rows;
 
     TableScan(
-            Plan.SeqScan plan, TableLayout layout, Execution execution, TableCounts.Counts counts) {
+            Plan.SeqScan plan, ScanSource source, Execution execution, TableCounts.Counts counts) {
         this.counts = counts;
         this.execution = execution;
-        this.layout = layout;
-        shape = new ScanProjection(layout, plan.columns(), plan.filter(), execution.transaction());
+        this.source = source;
+
+        shape = new ScanProjection(source, plan.columns(), plan.filter());
         filter = plan.filter() == null ? null : Evaluators.compile(plan.filter(), execution);
     }
 
     @Override
     public @Nullable Object @Nullable [] next() {
         if (rows == null) {
-            var from = layout.rowPrefix();
-            rows = execution.transaction().scan(from, IndexKeys.endOfPrefix(from), false);
+            var from = source.layout().rowPrefix();
+            rows = source.scan(from, IndexKeys.endOfPrefix(from), false);
         }
         while (rows.next()) {
             execution.checkCancelled();

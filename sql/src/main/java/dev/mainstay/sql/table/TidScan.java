@@ -19,16 +19,18 @@ import org.jspecify.annotations.Nullable;
 final class TidScan implements Rows {
 
     private final Execution execution;
+    private final ScanSource source;
     private final byte[] prefix;
     private final ScanProjection shape;
     private final Evaluator sought;
     private final Evaluator filter;
     private @Nullable Iterator<Bytes> keys;
 
-    TidScan(Plan.IndexScan plan, TableLayout layout, Execution execution) {
+    TidScan(Plan.IndexScan plan, ScanSource source, Execution execution) {
         this.execution = execution;
-        prefix = layout.rowPrefix();
-        shape = new ScanProjection(layout, plan.columns(), plan.filter(), execution.transaction());
+        this.source = source;
+        prefix = source.layout().rowPrefix();
+        shape = new ScanProjection(source, plan.columns(), plan.filter());
         sought = Evaluators.compile(plan.keys().getFirst().expressions().getFirst(), execution);
         filter = Evaluators.condition(plan.filter(), execution);
     }
@@ -41,7 +43,7 @@ final class TidScan implements Rows {
         while (keys.hasNext()) {
             execution.checkCancelled();
             var key = keys.next().bytes();
-            var stored = execution.transaction().get(key);
+            var stored = source.get(key);
             if (stored != null) {
                 @Nullable Object[] row = shape.of(key, stored);
                 if (filter.isTrue(row, Evaluator.NO_ROW)) {

@@ -6,7 +6,7 @@
 /// - Storage layout: [TableLayout], [TableLayouts], [IndexKeys], [EtcdKeys], [IndexEntryBuilder],
 ///   [RowNumbers].
 /// - Values outside their rows: [LargeValues], [LargeValueWriter].
-/// - Scans: [TableScan], [IndexScan], [IndexSeeks], [IndexRange], [ScanProjection],
+/// - Scans: [ScanSource], [TableScan], [IndexScan], [IndexSeeks], [IndexRange], [ScanProjection],
 ///   [EntryProjection], [RowBitmap], [TidScan].
 /// - Row locks: [LockedRows], [RowLock], [RecheckRun], [PrefetchedRows].
 /// - Writes: [ModifiedRows], [MergedRows], [ViewRows], [ConflictAction], and below them

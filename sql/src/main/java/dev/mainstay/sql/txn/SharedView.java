@@ -113,6 +113,11 @@ public final class SharedView {
         }
 
         @Override
+        public boolean hasHistory() {
+            return view.hasHistory();
+        }
+
+        @Override
         public History history() {
             return view.history();
         }

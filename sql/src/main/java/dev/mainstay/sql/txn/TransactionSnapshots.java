@@ -69,15 +69,9 @@ public final class TransactionSnapshots {
     /// Returns the version of a key that a revision of the current snapshot has overwritten, or
     /// null if the snapshot's history does not have it.
     public @Nullable StoredRow overwritten(Key key, long revision) {
-        try {
-            var version = current().view().history().ended(key, revision);
-            return version == null
-                    ? null
-                    : new StoredRow(version.value(), 0, version.modRevision());
-        } catch (UnsupportedOperationException _) {
-            // The snapshot was imported from another node.
-            return null;
-        }
+        var view = current().view();
+        var version = view.hasHistory() ? view.history().ended(key, revision) : null;
+        return version == null ? null : new StoredRow(version.value(), 0, version.modRevision());
     }
 
     /// Returns the committed state that the current statement sees. The caller must not close it.

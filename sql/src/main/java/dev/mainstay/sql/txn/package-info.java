@@ -5,7 +5,8 @@
 ///   the server or a test provides underneath; [Feature] gates new formats.
 /// - Reading: [TransactionSnapshots], [StatementSnapshot], [MergedCursor], [KeyCursor],
 ///   [StoredRow], [NewestRows], [Isolation], [Recency], [ReadProof], [LeaderSnapshots],
-///   [ExportedSnapshots], [SharedView], [ReplayControl], [SnapshotTooOld].
+///   [ExportedSnapshots], [SharedView], [ReplayControl], [SnapshotTooOld], [PastState],
+///   [PointInTime].
 /// - Writing: [WriteBuffer], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
 ///   [PrivateRanges], [PrivateRange], [DeadRanges], [RetainedRanges], [ReadRanges],
 ///   [SpilledEffects], [BufferedEffects].

@@ -22,6 +22,8 @@ import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -520,7 +522,8 @@ public final class MemoryReplica implements ReplicatedStore {
         synchronized (store) {
             var encoded = List.of(ByteBuffer.wrap(CommandCodec.encode(command)));
             long index = store.position().index() + 1;
-            return store.apply(index, terms.get(), index, encoded, _ -> true).getFirst().verdict();
+            long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+            return store.apply(index, terms.get(), micros, encoded, _ -> true).getFirst().verdict();
         }
     }
 }

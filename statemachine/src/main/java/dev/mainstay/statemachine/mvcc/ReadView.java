@@ -46,6 +46,11 @@ public interface ReadView extends AutoCloseable {
     /// Reads only the changes since then, and no values. The range must be one of etcd's keys.
     long growth(KeyRange range, long since);
 
+    /// Returns whether [#history] and the methods with a revision parameter work.
+    default boolean hasHistory() {
+        return false;
+    }
+
     /// Returns the history of this state. Views of another node's state have none.
     default History history() {
         throw new UnsupportedOperationException("not a state of this node");

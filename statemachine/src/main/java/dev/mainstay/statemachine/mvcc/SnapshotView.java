@@ -131,6 +131,11 @@ public final class SnapshotView implements ReadView {
     }
 
     @Override
+    public boolean hasHistory() {
+        return true;
+    }
+
+    @Override
     public History history() {
         return new History(state.snapshot, metadata);
     }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan.explain;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.ProcedureCatalog;
@@ -194,6 +195,9 @@ final class ExplainNodeBuilder {
                 " on "
                         + name
                         + (alias.equals(table.name()) ? "" : " " + ExplainColumns.quoted(alias));
+        if (PastTable.describes(table)) {
+            node.detail("As Of", "revision " + PastTable.revision(table, catalog));
+        }
         if (filter != null) {
             node.detail(FILTER, names.over(plan).of(filter));
         }

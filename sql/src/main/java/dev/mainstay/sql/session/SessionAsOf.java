@@ -1,0 +1,93 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.setting.AsOfSetting;
+import dev.mainstay.sql.txn.PastState;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.type.Formats;
+
+/// Applies `ha.as_of`: gives the session's statements a past catalog, by which their scans read the
+/// past too. The transaction's snapshot stays in the present, and supplies the history and today's
+/// rights.
+final class SessionAsOf {
+
+    private final SessionContext context;
+
+    /// The setting when the current statement began; empty for the present.
+    private String point = "";
+
+    /// The last point that was resolved, and its revision. So a session stays at one revision.
+    private String resolved = "";
+
+    private long revision;
+
+    SessionAsOf(SessionContext context) {
+        this.context = context;
+    }
+
+    void beginStatement() {
+        point = context.settings.get(AsOfSetting.NAME);
+    }
+
+    /// Lets the current statement see the present, for work that the session does by itself.
+    void suspend() {
+        point = "";
+        context.env.forgetCatalog();
+    }
+
+    boolean isPast() {
+        return !point.isEmpty();
+    }
+
+    /// Returns the catalog of the current statement.
+    CatalogSnapshot apply(Transaction transaction, CatalogSnapshot present) {
+        if (!isPast()) {
+            return present;
+        }
+        checkUnwritten();
+        return context.catalog.past(transaction, present, resolve(point));
+    }
+
+    /// Checks a new value of the setting.
+    void accept(String value) {
+        if (value.equals(context.settings.get(AsOfSetting.NAME))) {
+            return;
+        }
+        if (context.isInside()) {
+            throw SqlException.unsupported("changing ha.as_of within a function");
+        }
+        if (!value.isEmpty()) {
+            checkUnwritten();
+            resolve(value);
+        }
+    }
+
+    /// The checks and triggers of earlier writes must not see the past.
+    private void checkUnwritten() {
+        if (context.block.hasWritten()) {
+            throw new SqlException(
+                    SqlState.ACTIVE_SQL_TRANSACTION,
+                    "ha.as_of cannot be used in a transaction that has written");
+        }
+    }
+
+    /// Throws 25006 while the setting is in effect, also for what a read-only transaction may do.
+    void checkPresent(String tag) {
+        if (!context.settings.get(AsOfSetting.NAME).isEmpty()) {
+            throw AsOfSetting.readOnly(tag);
+        }
+    }
+
+    private long resolve(String text) {
+        if (!text.equals(resolved)) {
+            revision =
+                    PastState.revisionAt(
+                            AsOfSetting.parse(text, Formats.DEFAULT),
+                            context.node.transactions().store());
+            resolved = text;
+        }
+        return revision;
+    }
+}

@@ -1,0 +1,267 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.service.OneNodeCluster;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.RetainedRanges;
+import dev.mainstay.sql.txn.TransactionManager;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// FOR SYSTEM_TIME AS OF and `ha.as_of`, which PostgreSQL does not have.
+class AsOfTest {
+
+    private final MemoryReplica replica = new MemoryReplica();
+    private final TransactionManager transactions = replica.newDatabase();
+    private final Sessions sessions =
+            new Sessions(
+                    transactions,
+                    new CatalogStore(),
+                    new SqlEngine(transactions, new OneNodeCluster()),
+                    0,
+                    10);
+    private final TextClient client = new TextClient();
+    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
+
+    @AfterEach
+    void close() {
+        session.close();
+        sessions.close();
+    }
+
+    /// Returns the answer without the tags of SELECT and SET.
+    private String ask(String sql) {
+        return client.ask(session, sql).replaceAll("(?m)^(SELECT \\d+|SET|RESET)\n", "").strip();
+    }
+
+    private void run(String sql) {
+        assertThat(ask(sql)).as(sql).doesNotContain("! ");
+    }
+
+    private String now() {
+        return "'" + ask("select clock_timestamp()") + "'";
+    }
+
+    /// Creates the table `t` with three rows, and returns the clause that reads them.
+    private String createRows() {
+        run("create table t (k int primary key, v text); create index on t (v)");
+        run("insert into t values (1, 'a'), (2, 'b'), (3, 'c')");
+        return " for system_time as of " + now() + " ";
+    }
+
+    @Test
+    void theClause_repairsThePresent() {
+        var then = createRows();
+        run("delete from t where k = 1; update t set v = 'wrong'");
+
+        run("insert into t select * from t" + then + "old where k not in (select k from t)");
+        run("update t set v = old.v from t as old" + then + "where old.k = t.k");
+        assertThat(ask("table t")).isEqualTo("1|a\n2|b\n3|c");
+
+        run("truncate t");
+        run(
+                "merge into t using t"
+                        + then
+                        + "o on o.k = t.k when not matched then insert values (o.k, o.v)");
+        run("drop table t; create table t (other date)");
+        run("create table back as select * from t" + then);
+        assertThat(ask("table back")).isEqualTo("1|a\n2|b\n3|c");
+    }
+
+    @Test
+    void thePast_lacksOwnWrites_andMayStandBesideLockedRows() {
+        var then = createRows();
+        run("begin; delete from t where k = 1; alter table t add w int");
+        assertThat(ask("select count(*) from t" + then)).isEqualTo("3");
+        assertThat(
+                        ask(
+                                "select o.v from t join t"
+                                        + then
+                                        + "o using (k) order by k for update of t"))
+                .isEqualTo("b\nc");
+        assertThat(ask("select o, row_to_json(o) from t" + then + "o where k = 1"))
+                .isEqualTo("(1,a)|{\"k\":1,\"v\":\"a\"}");
+        assertThat(ask("select * from t" + then + "group by k having k = 2")).isEqualTo("2|b");
+    }
+
+    @Test
+    void aLookUp_usesTheIndexesOfThatTime() {
+        var then = createRows();
+        run("drop index t_v_idx; create index late on t ((k + 1)); delete from t; analyze t");
+
+        assertThat(ask("explain select * from t" + then + "where k in (1, 2)"))
+                .contains("t_pkey", "As Of");
+        assertThat(ask("explain select * from t" + then + "where v = 'b'")).contains("t_v_idx");
+        assertThat(ask("select k from t" + then + "where k + 1 = 3")).isEqualTo("2");
+    }
+
+    @Test
+    void thePoint_isEvaluatedForEachRun() {
+        createRows();
+        var first = now();
+        var lsn = ask("select ha.snapshot_lsn()");
+        run("delete from t where k = 1");
+        var second = now();
+        run(
+                "create function n(p timestamptz) returns bigint language sql as 'select count(*)"
+                        + " from t for system_time as of p'");
+        run(
+                "create function m(p pg_lsn) returns bigint language plpgsql as $$ declare r"
+                    + " record; n int := 0; begin for r in select * from t for system_time as of p"
+                    + " loop n := n + 1; end loop; return n; end $$");
+        run("drop table t");
+        run("prepare p as select count(*) from t for system_time as of $1");
+
+        assertThat(ask("execute p(%s); execute p(%s)".formatted(first, second))).isEqualTo("3\n2");
+        assertThat(ask("select n(%s), n(%s), m('%s')".formatted(first, second, lsn)))
+                .isEqualTo("3|2|3");
+        assertThat(ask("select count(*) from t for system_time as of '" + lsn + "'"))
+                .isEqualTo("3");
+
+        run("create table t (k int)");
+        var latest = "select count(*) from t for system_time as of now() - interval '0 s'";
+        assertThat(ask(latest)).isEqualTo("0");
+        run("insert into t values (1); prepare q as select * from t for system_time as of $1");
+        assertThat(ask(latest)).isEqualTo("1");
+        assertThat(ask("execute q(" + first + ")")).startsWith("! 0A000 cached plan");
+    }
+
+    @Test
+    void valuesOfTypesThatAreGone_comeAsTextOrAsTheBaseType() {
+        run("create type mood as enum ('sad', 'glad'); create domain id as int check (value > 0)");
+        run("create type kept as enum ('x'); create type pair as (a int, b mood)");
+        run(
+                "create table t (k id primary key, m mood, ms mood[], p pair, e kept); create index"
+                        + " on t (m)");
+        run("insert into t values (1, 'glad', '{sad}', (1, 'sad'), 'x')");
+        var then = " for system_time as of " + now() + " ";
+        run(
+                "drop table t; drop type pair; drop type mood; drop domain id; alter type kept"
+                        + " rename value 'x' to 'y'");
+
+        assertThat(
+                        ask(
+                                "select *, pg_typeof(k), pg_typeof(m), t from t"
+                                        + then
+                                        + "where k = 1 and m = 'glad' and e = 'y'"))
+                .isEqualTo("1|glad|{sad}|(1,sad)|y|integer|text|(1,glad,{sad},\"(1,sad)\",y)");
+    }
+
+    @Test
+    void whatCannotBeAnswered_isRefused() {
+        createRows();
+        run("create view v as table t; create temp table tmp (a int)");
+        var then = " for system_time as of " + now() + " ";
+        run("create table later (a int)");
+
+        for (var sql :
+                List.of(
+                        "select * from v" + then,
+                        "select * from tmp" + then,
+                        "select * from pg_class" + then,
+                        "with t as (select 1) select * from t" + then,
+                        "select * from t" + then + "for update",
+                        "select * from (select * from t" + then + ") s for share",
+                        "create view w as select * from t" + then,
+                        "create materialized view w as select * from t" + then,
+                        "create function f() returns bigint return (select count(*) from t"
+                                + then
+                                + ")",
+                        "select * from t for system_time as of (select now())",
+                        "alter role postgres set ha.as_of = 'now'")) {
+            assertThat(ask(sql)).as(sql).startsWith("! 0A000");
+        }
+        assertThat(ask("delete from t" + then)).startsWith("! 42601");
+        assertThat(ask("select * from later" + then)).startsWith("! 42P01");
+        assertThat(ask("select * from t for system_time as of null")).startsWith("! 22004");
+        for (var point : List.of("'2200-01-01'", "'infinity'", "'FF/0'")) {
+            assertThat(ask("select * from t for system_time as of " + point)).startsWith("! 22023");
+        }
+        assertThat(ask("set ha.as_of = '2001-01-01'"))
+                .startsWith("! 72000")
+                .contains("the history begins at 20");
+    }
+
+    @Test
+    void purgedRows_areAnError() {
+        var then = createRows();
+        var point = now();
+        run("truncate t");
+        new RetainedRanges(transactions).release(Long.MAX_VALUE, 0);
+        assertThat(ask("select count(*) from t" + then)).isEqualTo("3");
+
+        while (transactions.deleteGarbage()) {}
+        assertThat(ask("select count(*) from t" + then)).startsWith("! 72000");
+        assertThat(ask("set ha.as_of = " + point + "; select * from t where v = 'a'"))
+                .startsWith("! 72000");
+    }
+
+    @Test
+    void todaysRightsApply() {
+        createRows();
+        run(
+                "create role gone; create role late; create role owner; create role heir; grant"
+                        + " select on t to gone");
+        run("create table d (a int); alter table d owner to owner; grant select on d to late");
+        run("create function f() returns int security definer language sql as 'select 1'");
+        var point = now();
+        run("revoke select on t from gone; grant select (k) on t to late");
+        run("alter table d owner to heir");
+        run("drop table d; drop function f");
+
+        for (var isSession : List.of(false, true)) {
+            var then = isSession ? "" : " for system_time as of " + point;
+            run(isSession ? "set ha.as_of = " + point : "reset ha.as_of");
+            assertThat(as("gone", "select k from t" + then)).startsWith("! 42501");
+            assertThat(as("late", "select max(k) from t" + then)).isEqualTo("3");
+            assertThat(as("late", "select v from t" + then)).startsWith("! 42501");
+            assertThat(as("late", "select * from d" + then)).startsWith("! 42501");
+            assertThat(as("owner", "select * from d" + then)).startsWith("! 42501");
+            assertThat(as("heir", "select count(*) from d" + then)).isEqualTo("0");
+        }
+        assertThat(as("late", "select f()")).startsWith("! 42501");
+        assertThat(ask("select relacl from pg_class where relname = 'd'")).contains("late=r");
+    }
+
+    private String as(String role, String sql) {
+        run("set role " + role);
+        var answer = ask(sql);
+        run("reset role");
+        return answer;
+    }
+
+    @Test
+    void theSetting_showsThePastCatalog_andRefusesWrites() {
+        createRows();
+        run("create view v as select max(k) from t; create sequence s; select setval('s', 7)");
+        run("create temp table tmp (a int) on commit delete rows");
+        var point = now();
+        run("drop table t cascade; select setval('s', 99)");
+
+        run("set ha.as_of = " + point);
+        run("begin isolation level repeatable read; lock table t in access share mode");
+        assertThat(ask("select *, (select last_value from s), to_regclass('t') from v"))
+                .isEqualTo("3|7|t");
+        run("commit");
+        for (var sql :
+                List.of(
+                        "delete from t",
+                        "insert into tmp values (1)",
+                        "select * from t for update",
+                        "select nextval('s')",
+                        "create table u ()",
+                        "analyze t",
+                        "begin; lock table t")) {
+            assertThat(ask(sql)).as(sql).contains("! 25006");
+        }
+        run("rollback; discard temp; reset ha.as_of");
+        assertThat(ask("select to_regclass('t'), to_regclass('tmp')")).isEqualTo("|");
+        assertThat(ask("create table u (); set ha.as_of = " + point)).contains("! 25001");
+    }
+}
