@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.Directories;
 import dev.mainstay.jepsen.cluster.Ports;
+import dev.mainstay.jepsen.cluster.PostgresServers;
 import dev.mainstay.jepsen.manual.ManualPage.RunCommand;
 import dev.mainstay.jepsen.manual.ManualPage.SaveFile;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The shell of a reader who follows the manual: one bash process in a temporary folder, so that
 /// variables and background jobs last from step to step.
@@ -25,6 +27,7 @@ import java.util.stream.Collectors;
 /// Commands, files and expected output are rewritten to fit on this machine. Ports move to a free
 /// block. The host `dbN.example` becomes the loopback address 127.0.0.1N, with a folder of its own
 /// in place of `/`. `shell.sh` supplies `sudo`, `systemctl` and `journalctl` for these hosts.
+/// `old.example` with port 5432 is a PostgreSQL, which starts when a command first names it.
 final class ReaderShell implements AutoCloseable {
 
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(4);
@@ -46,6 +49,8 @@ final class ReaderShell implements AutoCloseable {
 
     /// The join token that was printed last, which the reader pastes in place of `TOKEN`.
     private String token = "";
+
+    private @Nullable PostgresServers postgres;
 
     record Result(int exit, String output) {}
 
@@ -136,13 +141,30 @@ final class ReaderShell implements AutoCloseable {
     }
 
     private String localize(String host, String text) {
-        var moved = PORT.matcher(text).replaceAll(port -> Integer.toString(move(port.group())));
+        var moved =
+                PORT.matcher(withPostgres(text))
+                        .replaceAll(port -> Integer.toString(move(port.group())));
         if (host.startsWith("db")) {
             moved = moved.replaceAll("127\\.0\\.0\\.1|0\\.0\\.0\\.0", host + ".example");
         }
         return moved.replaceAll("db(\\d)\\.example", "127.0.0.1$1")
                 .replace("/usr/lib/mainstay/", ManualPage.CHECKOUT + "/")
                 .replaceAll("/(etc|run|var/lib)/mainstay", folder.resolve(host) + "$0");
+    }
+
+    private String withPostgres(String text) {
+        if (!text.contains("old.example")) {
+            return text;
+        }
+        try {
+            if (postgres == null) {
+                postgres = PostgresServers.start(0, "wal_level=logical");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.replaceAll("\\b5432\\b", Integer.toString(postgres.port(0)))
+                .replace("old.example", "127.0.0.1");
     }
 
     private int move(String port) {
@@ -182,6 +204,9 @@ final class ReaderShell implements AutoCloseable {
         bash.destroyForcibly();
         jobs.forEach(ProcessHandle::destroyForcibly);
         Await.until("the end of the nodes", COMMAND_TIMEOUT, this::killNodes);
+        if (postgres != null) {
+            postgres.close();
+        }
         Directories.delete(folder);
         assertThat(differences).as("differences from the manual").isEmpty();
     }
