@@ -39,3 +39,13 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing", severity="critical"})
         eval_time: 3m
         exp_samples: [{labels: '{alertname="MainstayNotMonitored"}', value: 1}]
+  - name: the archive fails for good in one cluster, and for a moment in another
+    interval: 1m
+    input_series:
+      - {series: 'mainstay_archive_failing{job="mainstay", instance="a"}', values: 0 1x10}
+      - {series: 'mainstay_archive_failing{job="mainstay", instance="b"}', values: 0 1x10}
+      - {series: 'mainstay_archive_failing{job="mainstay-2", instance="c"}', values: 0+0x5 1 1 1 0}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertstate="firing", alertname="MainstayArchiveFailing"})
+        eval_time: 8m
+        exp_samples: [{labels: '{job="mainstay"}', value: 1}]

@@ -37,6 +37,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses writes that need space"
           description: "Less than disk.reserve is free on the disk of its data directory."
+      - alert: MainstayArchiveFailing
+        expr: max by (job) (mainstay_archive_failing) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The archive of {{ $labels.job }} is failing"
+          description: "Writes go on, but recent commits may not be restorable. The column detail of ha.health says why."
       - alert: MainstayBehind
         expr: mainstay_staleness_seconds > 30
         for: 2m

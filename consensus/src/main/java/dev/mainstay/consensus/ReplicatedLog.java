@@ -1,5 +1,6 @@
 package dev.mainstay.consensus;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -51,6 +52,12 @@ public interface ReplicatedLog extends AutoCloseable {
 
     /// Returns the committed entries that this member still has in its own log.
     EntrySource entries();
+
+    /// Returns the size of this member's closed log files that have entries after `index`. A hold
+    /// at `index` keeps these files. May wait for the disk.
+    default long closedBytesAfter(LogIndex index) throws IOException {
+        return 0;
+    }
 
     MemberStatus status();
 

@@ -8,6 +8,7 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.admin.AdminService;
 import dev.mainstay.server.admin.JoinService;
 import dev.mainstay.server.admin.http.HttpPort;
+import dev.mainstay.server.archive.Archiver;
 import dev.mainstay.server.backup.BackupService;
 import dev.mainstay.server.backup.EtcdSnapshot;
 import dev.mainstay.server.cli.VersionProvider;
@@ -73,6 +74,7 @@ public final class Node implements AutoCloseable {
     private final HttpPort http;
     private final SqlServer.Dependencies sqlDependencies;
     private final SqlServer sql;
+    private final Archiver archiver;
     private final @Nullable Tls tls;
     private final Authenticators authenticators;
     private final AuthorityReplication certificates;
@@ -94,6 +96,7 @@ public final class Node implements AutoCloseable {
                         GrpcTls.of(tls, config.security()));
         core = new NodeReplication(config, identity, threads, grpc, tls);
         gateway = core.gateway;
+        archiver = new Archiver(gateway, core.log, core.holds, config);
         watches =
                 new WatchService(
                         gateway,
@@ -171,7 +174,8 @@ public final class Node implements AutoCloseable {
                 core.log::offer,
                 core.log::replaceState,
                 core.links::isFetching,
-                core.log::gauges);
+                core.log::gauges,
+                archiver);
     }
 
     private @Nullable Tls httpTls() {
@@ -245,6 +249,7 @@ public final class Node implements AutoCloseable {
         metrics.add("store", () -> core.machine.store().gauges());
         metrics.add("gateway", gateway::gauges);
         metrics.add("links", core.links::gauges);
+        metrics.add("archive", archiver::gauges);
         metrics.add("file_handles", FileHandles.OF_PROCESS::gauges);
     }
 
@@ -252,6 +257,7 @@ public final class Node implements AutoCloseable {
         threads.upkeep(() -> sql.warmUp(threads::isStopping));
         core.schedule(upkeep);
         upkeep.every(SQL_UPKEEP_MILLIS, sql::runUpkeep);
+        upkeep.every(500, archiver::runUpkeep);
         upkeep.onTimer(SQL_TICK_MILLIS, sql::tick);
         if (tls != null) {
             upkeep.every(10_000, this::recheckCertificates);
@@ -281,6 +287,7 @@ public final class Node implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        archiver.close();
         sql.close();
         sqlDependencies.link().close();
         gateway.stop();

@@ -33,6 +33,15 @@ record LogRetention(long bytes, long entries) {
         return NONE;
     }
 
+    /// Returns the size of the closed segments that have entries after `index`.
+    static long closedBytesAfter(Path current, long index) throws IOException {
+        long size = 0;
+        for (var segment : SegmentFile.in(current)) {
+            size += !segment.isOpen() && segment.end() > index ? size(segment) : 0;
+        }
+        return size;
+    }
+
     private static long size(SegmentFile segment) throws IOException {
         try {
             return Files.size(segment.file());

@@ -24,6 +24,7 @@ import dev.mainstay.consensus.ReadIndexRounds;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.ReplicationThread;
 import dev.mainstay.consensus.StateMachine;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -206,6 +207,11 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public EntrySource entries() {
         return new CommittedEntries(() -> current, AdoptedIndex.in(plan.settings().directory()));
+    }
+
+    @Override
+    public long closedBytesAfter(LogIndex index) throws IOException {
+        return LogRetention.closedBytesAfter(plan.identity().currentDirectory(), index.value());
     }
 
     private @Nullable Reason refusing(Footprint footprint) {

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Timeout;
 class ManualCommandsTest {
 
     /// Pages whose commands for the local cluster start further nodes, which takes long.
-    private static final List<String> SLOW = List.of("docs/backup.md", "docs/replace-a-node.md");
+    private static final List<String> SLOW =
+            List.of("docs/backup.md", "docs/point-in-time-recovery.md", "docs/replace-a-node.md");
 
     @Test
     void commandsForTheLocalCluster_workAsShown_andTheReferenceIsComplete() throws IOException {

@@ -4,15 +4,20 @@ import dev.mainstay.statemachine.Digest;
 import dev.mainstay.statemachine.MvccStore;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.StoreSettings;
+import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.CommandCodec;
+import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.mvcc.MalformedBytesException;
 import dev.mainstay.statemachine.storage.RocksByteStore;
 import dev.mainstay.statemachine.storage.RocksSettings;
 import dev.mainstay.statemachine.storage.StorageFailure;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 
 /// Operations on a directory that holds a whole state and is not in use by a node.
 public final class StateImage {
@@ -25,6 +30,9 @@ public final class StateImage {
     /// The term of the first election. With a lower one, a voter would count as having no log, and
     /// no candidate with a log accepts its vote.
     private static final long FIRST_TERM = 1;
+
+    /// The replicated setting that names the timeline in which a cluster archives.
+    public static final String ARCHIVE_STATUS = "archive.status";
 
     private StateImage() {}
 
@@ -72,6 +80,7 @@ public final class StateImage {
             if (digest.state() != store.digest().state()) {
                 throw new IOException("the state in " + directory + " is damaged");
             }
+            leaveTimeline(store);
             store.advance(store.position().index() + 1, FIRST_TERM);
             var _ = store.flush();
             return digest;
@@ -80,12 +89,29 @@ public final class StateImage {
         }
     }
 
+    /// Makes the state forget its place in the archive, so that the new cluster begins a timeline
+    /// of its own even if `node.group` gives it the old cluster's id.
+    private static void leaveTimeline(Store store) {
+        try (var view = store.openReadView()) {
+            if (view.setting(ARCHIVE_STATUS) == null) {
+                return;
+            }
+        }
+        var at = store.position();
+        // The id must be the same on all members, and new: a state may be restored more than once.
+        var command =
+                new Command.PutSetting(
+                        new TxnId(-1, at.index()), at.revision(), ARCHIVE_STATUS, null, null);
+        var encoded = List.of(ByteBuffer.wrap(CommandCodec.encode(command)));
+        var _ = store.apply(at.index() + 1, at.term(), at.micros(), encoded, _ -> false);
+    }
+
     /// Opens the state for writing.
     public static Store open(Path directory) {
         return open(RocksByteStore.open(directory, SMALL));
     }
 
-    static Store openReadOnly(Path image) {
+    public static Store openReadOnly(Path image) {
         return open(RocksByteStore.openReadOnly(image, SMALL));
     }
 

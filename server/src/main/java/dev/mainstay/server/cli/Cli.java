@@ -59,6 +59,7 @@ public final class Cli {
                         .addSubcommand(new TokenCommand())
                         .addSubcommand(new CertificateCommand())
                         .addSubcommand(new BackupCommand())
+                        .addSubcommand(new ArchiveCommand())
                         .addSubcommand(new RestoreCommand(starter))
                         .addSubcommand(new RecoverCommand(starter))
                         .addSubcommand(new SettingsCommand())

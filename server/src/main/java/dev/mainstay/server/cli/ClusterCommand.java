@@ -1,5 +1,6 @@
 package dev.mainstay.server.cli;
 
+import dev.mainstay.server.backup.InitialState;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import java.io.IOException;
@@ -67,10 +68,16 @@ final class ClusterCommand {
                     @Nullable Path backup)
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         var checked = settings == null ? Map.<String, String>of() : checked(settings);
-        return cluster().start(new LocalCluster.StartOptions(nodes, basePort, checked, backup));
+        return cluster()
+                .start(
+                        backup == null
+                                ? new LocalCluster.StartOptions(nodes, basePort, checked, null)
+                                : LocalCluster.StartOptions.restoring(
+                                        nodes, basePort, checked, InitialState.ofBackup(backup)));
     }
 
-    private static Map<String, String> checked(Map<String, String> settings)
+    /// Checks the settings of `--set`, and makes the paths of the archive's files absolute.
+    static Map<String, String> checked(Map<String, String> settings)
             throws CommandFailure, BadConfig {
         ConfigLoader.check(settings);
         for (var key : settings.keySet()) {
@@ -79,7 +86,12 @@ final class ClusterCommand {
                         key + " differs from node to node and cannot be given for all");
             }
         }
-        return new TreeMap<>(settings);
+        var checked = new TreeMap<>(settings);
+        checked.replaceAll((key, value) ->
+                key.matches("archive\\..*_file")
+                        ? Path.of(value).toAbsolutePath().toString()
+                        : value);
+        return checked;
     }
 
     @Command(

@@ -1,13 +1,14 @@
 package dev.mainstay.server.cli;
 
 import dev.mainstay.consensus.Member;
+import dev.mainstay.server.backup.InitialState;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.PrivateFiles;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,9 +39,20 @@ final class LocalCluster {
             @Nullable Integer nodes,
             @Nullable Integer basePort,
             Map<String, String> settings,
-            @Nullable Path backup) {
+            @Nullable InitialState backup) {
         StartOptions {
             settings = Map.copyOf(settings);
+        }
+
+        /// Returns the options of a copy, which must not pass for the original in their archive.
+        static StartOptions restoring(
+                @Nullable Integer nodes,
+                @Nullable Integer basePort,
+                Map<String, String> settings,
+                InitialState state) {
+            var marked = new HashMap<>(settings);
+            marked.putIfAbsent("archive.trial", "true");
+            return new StartOptions(nodes, basePort, marked, state);
         }
     }
 

@@ -2,7 +2,7 @@ package dev.mainstay.server.cli;
 
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.Member;
-import dev.mainstay.server.backup.BackupSource;
+import dev.mainstay.server.backup.InitialState;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.PrivateFiles;
@@ -71,14 +71,15 @@ final class NewCluster {
     }
 
     /// @param backup the data to begin with; null for none
-    void write(@Nullable Path backup) throws StartRefused, IOException {
+    void write(@Nullable InitialState backup) throws StartRefused, IOException {
         if (backup != null) {
-            var _ = BackupSource.check(backup);
+            backup.check();
         }
         try {
             folder.configure(description);
+            var state = backup;
             for (int k = 0; k < configs.size(); k++) {
-                fill(configs.get(k).directory(), members.get(k), backup);
+                state = fill(configs.get(k).directory(), members.get(k), state);
             }
             folder.write(description);
         } catch (IOException | StartRefused e) {
@@ -87,15 +88,16 @@ final class NewCluster {
         }
     }
 
-    private void fill(Path directory, Member self, @Nullable Path backup)
+    /// Returns what the next node begins with: a copy, which is faster than a second restore.
+    private @Nullable InitialState fill(Path directory, Member self, @Nullable InitialState backup)
             throws StartRefused, IOException {
         var who = new BootstrapOptions(description.group(), self.id(), members);
         PrivateFiles.createFolder(directory);
         if (backup == null) {
             starter.writeBootstrap(directory, who);
-        } else {
-            starter.restore(backup, directory, who);
+            return null;
         }
+        return InitialState.copyOf(starter.restore(backup, directory, who));
     }
 
     /// Deletes everything but the lock file, which this process holds.

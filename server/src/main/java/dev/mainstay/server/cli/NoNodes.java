@@ -1,6 +1,7 @@
 package dev.mainstay.server.cli;
 
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.backup.InitialState;
 import dev.mainstay.server.config.NodeConfig;
 import java.nio.file.Path;
 
@@ -18,7 +19,7 @@ final class NoNodes implements NodeStarter {
     }
 
     @Override
-    public void restore(Path backup, Path dataDirectory, BootstrapOptions bootstrap) {
+    public Path restore(InitialState backup, Path dataDirectory, BootstrapOptions bootstrap) {
         throw new AssertionError("no node is started here");
     }
 

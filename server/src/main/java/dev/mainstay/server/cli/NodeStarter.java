@@ -1,6 +1,7 @@
 package dev.mainstay.server.cli;
 
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.backup.InitialState;
 import dev.mainstay.server.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,8 +14,9 @@ public interface NodeStarter {
     void writeBootstrap(Path dataDirectory, BootstrapOptions bootstrap) throws IOException;
 
     /// Restores a backup into an empty data directory, for the member of a new cluster that
-    /// `bootstrap` describes. After a failure the directory is unchanged.
-    void restore(Path backup, Path dataDirectory, BootstrapOptions bootstrap)
+    /// `bootstrap` describes. Returns the directory of the state. After a failure the data
+    /// directory is unchanged.
+    Path restore(InitialState backup, Path dataDirectory, BootstrapOptions bootstrap)
             throws IOException, StartRefused;
 
     /// Turns the data of a member whose cluster has lost its majority into the first member of a

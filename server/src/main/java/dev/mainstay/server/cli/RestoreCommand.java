@@ -1,26 +1,34 @@
 package dev.mainstay.server.cli;
 
+import dev.mainstay.server.archive.recovery.ArchiveRestore;
+import dev.mainstay.server.archive.recovery.RecoveryPlan;
+import dev.mainstay.server.archive.recovery.RecoveryTarget;
 import dev.mainstay.server.backup.BackupSource;
+import dev.mainstay.server.backup.InitialState;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
+import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.CertificateAuthority;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Creates a new cluster from a backup.
+/// Creates a new cluster from a backup or from an archive.
 @Command(
         name = "restore",
         mixinStandardHelpOptions = true,
         description = {
-            "Creates a new cluster from a backup.",
+            "Creates a new cluster from a backup FILE, or from an --archive: as of a target, or its"
+                    + " newest state.",
             "With --dir it starts a cluster on this machine, like: mainstay"
                     + " cluster start --from FILE.",
             "With --config it fills the first node's data directory. Start"
@@ -31,9 +39,58 @@ final class RestoreCommand implements Callable<Integer> {
     private final NodeStarter starter;
 
     @Parameters(
+            arity = "0..1",
             paramLabel = "FILE",
             description = "A file from mainstay backup or etcdctl snapshot save.")
-    private Path file = Path.of("");
+    private @Nullable Path file;
+
+    @Mixin private final ArchiveOptions archive = new ArchiveOptions();
+
+    @ArgGroup private @Nullable Stop stop;
+
+    /// Where a restore from an archive stops.
+    private static final class Stop {
+        @Option(
+                names = "--target-time",
+                paramLabel = "TIME",
+                description =
+                        "Restore the commits up to and including this time; UTC unless it has a"
+                                + " zone.")
+        private @Nullable String time;
+
+        @Option(
+                names = "--target-lsn",
+                paramLabel = "LSN",
+                description = "Restore the commits up to and including this LSN.")
+        private @Nullable String lsn;
+
+        @Option(
+                names = "--target-name",
+                paramLabel = "NAME",
+                description = "Restore up to this point of pg_create_restore_point.")
+        private @Nullable String name;
+
+        @Option(
+                names = "--target-index",
+                paramLabel = "N",
+                description =
+                        "Restore up to and including this log index, as ha.verify() shows it.")
+        private long index;
+
+        RecoveryTarget target() throws CommandFailure {
+            try {
+                if (time != null) {
+                    return RecoveryTarget.ofTime(time);
+                }
+                if (lsn != null) {
+                    return RecoveryTarget.ofLsn(lsn);
+                }
+                return name != null ? RecoveryTarget.ofName(name) : RecoveryTarget.ofIndex(index);
+            } catch (IllegalArgumentException e) {
+                throw new CommandFailure(String.valueOf(e.getMessage()));
+            }
+        }
+    }
 
     @ArgGroup(multiplicity = "1")
     private @Nullable Target target;
@@ -51,7 +108,9 @@ final class RestoreCommand implements Callable<Integer> {
                 description = "The first node's node.conf. Its data directory must be empty.")
         private @Nullable Path config;
 
-        @Option(names = "--check", description = "Only verify the backup, and describe it.")
+        @Option(
+                names = "--check",
+                description = "Only check the files that the restore needs, and describe them.")
         private boolean isChecking;
     }
 
@@ -82,36 +141,85 @@ final class RestoreCommand implements Callable<Integer> {
     public Integer call()
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         var asked = target == null ? new Target() : target;
-        if (asked.directory != null) {
-            var folder = new ClusterFolder(asked.directory.toAbsolutePath().normalize());
-            return new LocalCluster(folder, starter, LaunchCommand.ofThisProcess())
-                    .start(new LocalCluster.StartOptions(nodes, basePort, Map.of(), file));
+        if ((file == null) == (archive.url == null)) {
+            throw new CommandFailure("name either a backup FILE or an --archive URL");
         }
-        if (asked.config != null) {
-            restore(asked.config);
+        if (file == null) {
+            return restoreArchive(asked);
+        }
+        if (stop != null || archive.timeline != null) {
+            throw new CommandFailure(
+                    "a backup file has one state: targets and timelines need --archive");
+        }
+        if (asked.directory == null && !archive.settings().isEmpty()) {
+            throw new CommandFailure("--set needs --dir or --archive");
+        }
+        if (asked.isChecking) {
+            Cli.print("%s is whole: %s".formatted(file, BackupSource.check(file)));
             return 0;
         }
-        assert asked.isChecking : "one of the three is always given";
-        Cli.print("%s is whole: %s".formatted(file, BackupSource.check(file)));
+        return restore(asked, InitialState.ofBackup(file));
+    }
+
+    private int restoreArchive(Target asked)
+            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
+        var wanted = stop == null ? RecoveryTarget.NEWEST : stop.target();
+        // Checking the files takes long, so the cheap refusals come first.
+        if (asked.directory != null && !folder(asked.directory).isFree()) {
+            throw notEmpty(asked.directory);
+        }
+        if (asked.config != null) {
+            requireEmpty(ConfigLoader.load(asked.config));
+        }
+        try (var files = archive.open(asked.config)) {
+            var progress = new ProgressBar();
+            var state =
+                    ArchiveRestore.checked(
+                            RecoveryPlan.of(files, archive.timeline, wanted, progress), progress);
+            return asked.isChecking ? 0 : restore(asked, state);
+        }
+    }
+
+    private static ClusterFolder folder(Path directory) {
+        return new ClusterFolder(directory.toAbsolutePath().normalize());
+    }
+
+    private static void requireEmpty(NodeConfig config) throws CommandFailure, IOException {
+        if (Files.exists(config.directory()) && !ServerCommand.isNew(config)) {
+            throw notEmpty(config.directory());
+        }
+    }
+
+    private static CommandFailure notEmpty(Path directory) {
+        return new CommandFailure(directory + " is not empty: a backup needs a new one");
+    }
+
+    private int restore(Target asked, InitialState state)
+            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
+        if (asked.directory != null) {
+            return new LocalCluster(folder(asked.directory), starter, LaunchCommand.ofThisProcess())
+                    .start(
+                            LocalCluster.StartOptions.restoring(
+                                    nodes, basePort, archive.settings(), state));
+        }
+        restore(Objects.requireNonNull(asked.config, "one of the three is always given"), state);
         return 0;
     }
 
-    private void restore(Path configFile)
+    private void restore(Path configFile, InitialState state)
             throws CommandFailure, BadConfig, StartRefused, IOException {
         var config = ConfigLoader.load(configFile);
         try (var _ = DirectoryLock.take(config.directory())) {
-            if (!ServerCommand.isNew(config)) {
-                throw new CommandFailure(
-                        config.directory() + " is not empty: a backup needs a new one");
-            }
+            requireEmpty(config);
 
             ServerCommand.closeToOthers(config);
             var self = MemberAddresses.newMember(config);
             long group = config.group() == 0 ? MemberAddresses.newNumber() : config.group();
-            starter.restore(
-                    file,
-                    config.directory(),
-                    new BootstrapOptions(group, self.id(), List.of(self)));
+            var _ =
+                    starter.restore(
+                            state,
+                            config.directory(),
+                            new BootstrapOptions(group, self.id(), List.of(self)));
             if (OwnCertificates.createAuthority(config, isEncrypted)) {
                 Cli.print(
                         "A backup holds no private keys, so the cluster has a new certificate authority. Clients need its %s, and new certificates: mainstay certificate NAME --config %s"

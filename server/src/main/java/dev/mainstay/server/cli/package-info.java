@@ -4,6 +4,7 @@
 /// - One node: [ServerCommand], [OwnCertificates], [DirectoryLock], [PortCheck].
 /// - Operating a cluster: [StatusCommand], [BackupCommand], [RestoreCommand], [RecoverCommand],
 ///   [TokenCommand], [CertificateCommand], [SettingsCommand].
+/// - Reading an archive: [ArchiveCommand], [ArchiveOptions], [ProgressBar].
 /// - Talking to a node: [RemoteAdmin], [ConnectionOptions], [NodeReport].
 /// - Local clusters: [ClusterCommand], [LocalCluster], [ClusterFolder], [ClusterNode],
 ///   [NewCluster], [LocalRecovery], [LaunchCommand], [OsProcess].

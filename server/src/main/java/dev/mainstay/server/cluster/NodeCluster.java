@@ -10,6 +10,7 @@ import dev.mainstay.server.gateway.Members.MemberReport;
 import dev.mainstay.server.sql.commit.LostCommits;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.service.ArchiveService;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.txn.ReplayControl;
 import java.net.URI;
@@ -58,6 +59,9 @@ public final class NodeCluster implements Cluster {
     /// Volatile: set once, by the thread that starts the node.
     private volatile Map<String, String> nodeSettings = Map.of();
 
+    /// Volatile: set once, by the thread that starts the node.
+    private volatile @Nullable ArchiveService archive;
+
     public NodeCluster(
             Gateway gateway,
             EventLog eventLog,
@@ -92,6 +96,15 @@ public final class NodeCluster implements Cluster {
     /// Sets the source of `pg_hba_file_rules`.
     public void setHbaRules(Supplier<List<HbaRuleRow>> shown) {
         rules = shown;
+    }
+
+    public void setArchive(ArchiveService service) {
+        archive = service;
+    }
+
+    @Override
+    public @Nullable ArchiveService archive() {
+        return archive;
     }
 
     public void setNodeSettings(Map<String, String> values) {

@@ -69,6 +69,13 @@ public final class ConfigLoader {
         }
     }
 
+    /// Reads the archive's settings as given on a command line, without the rest of a
+    /// configuration.
+    public static ArchiveAccess archiveAccess(Map<String, String> settings) throws BadConfig {
+        return read(ConfigFactory.parseMap(settings, "--set"))
+                .archive(Path.of("").toAbsolutePath());
+    }
+
     /// Checks single settings, as given on a command line, without the rest of a configuration.
     public static void check(Map<String, String> settings) throws BadConfig {
         for (var key : settings.keySet()) {
@@ -102,6 +109,7 @@ public final class ConfigLoader {
                 storage(),
                 new NodeConfig.Http(small("listen.http_connections")),
                 security(folder),
+                archive(folder),
                 has("node.group") ? HexFormat.fromHexDigitsToLong(text("node.group")) : 0);
     }
 
@@ -207,6 +215,18 @@ public final class ConfigLoader {
                 text("security.insecure").equals("true"),
                 text("security.tls.required").equals("true"),
                 !text("security.tls.required").equals("false"));
+    }
+
+    private ArchiveAccess archive(Path folder) throws BadConfig {
+        return new ArchiveAccess(
+                file(folder, "archive.key_file"),
+                text("archive.trial").equals("true"),
+                (String) values.get("archive.s3.endpoint"),
+                (String) values.get("archive.s3.region"),
+                has("archive.s3.path_style")
+                        ? (Boolean) text("archive.s3.path_style").equals("true")
+                        : null,
+                file(folder, "archive.s3.credentials_file"));
     }
 
     private @Nullable Path file(Path folder, String key) throws BadConfig {

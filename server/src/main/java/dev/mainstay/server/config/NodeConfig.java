@@ -28,6 +28,7 @@ public record NodeConfig(
         Storage storage,
         Http http,
         Security security,
+        ArchiveAccess archive,
         long group) {
 
     /// Returns whether any other machine could read and write all keys, without
@@ -58,7 +59,7 @@ public record NodeConfig(
                         security.areMembersEncrypted);
         return new NodeConfig(
                 name, directory, file, listen, advertise, raft, retention, limits, storage, http,
-                own, group);
+                own, archive, group);
     }
 
     /// Returns the values that SHOW has for PostgreSQL's settings of the same meaning.

@@ -49,6 +49,7 @@ public final class NodeSettings {
         all.addAll(memory());
         all.addAll(limits());
         all.addAll(security());
+        all.addAll(ArchiveAccess.settings());
         return all;
     }
 

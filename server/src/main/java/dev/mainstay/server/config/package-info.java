@@ -1,6 +1,7 @@
 /// A node's configuration: read once, validated once, immutable. [NodeSettings] lists the settings,
 /// and [ConfigLoader] turns a file into a [NodeConfig]. [MemoryPlan] divides the node's memory, and
-/// [HeapOptions] tells the launcher the heap's part.
+/// [HeapOptions] tells the launcher the heap's part. [ArchiveAccess] has the settings for reaching
+/// an archive.
 @NullMarked
 package dev.mainstay.server.config;
 

@@ -2,6 +2,7 @@ package dev.mainstay.server.sql;
 
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LeadershipOffer;
+import dev.mainstay.server.archive.Archiver;
 import dev.mainstay.server.cluster.DigestCheck;
 import dev.mainstay.server.cluster.EventLog;
 import dev.mainstay.server.cluster.LogStatistics;
@@ -74,6 +75,7 @@ public final class SqlServer implements AutoCloseable {
 
     private final Gateway gateway;
     private final LeaderLink link;
+    private final Archiver archiver;
     private final FormatGate formats;
     private final AsyncCommitTracker asyncCommits;
     private final TransactionManager transactions;
@@ -101,7 +103,7 @@ public final class SqlServer implements AutoCloseable {
 
     private SqlServer(
             Gateway gateway,
-            LeaderLink link,
+            Dependencies dependencies,
             FormatGate formats,
             AsyncCommitTracker asyncCommits,
             TransactionManager transactions,
@@ -114,7 +116,8 @@ public final class SqlServer implements AutoCloseable {
             LeaderWait leaderWait,
             @Nullable HbaFile rules) {
         this.gateway = gateway;
-        this.link = link;
+        link = dependencies.link;
+        archiver = dependencies.archiver;
         this.leaderWait = leaderWait;
         this.formats = formats;
         this.asyncCommits = asyncCommits;
@@ -148,7 +151,8 @@ public final class SqlServer implements AutoCloseable {
             Supplier<LeadershipOffer> offer,
             Runnable renew,
             BooleanSupplier isCopying,
-            Supplier<Map<String, Double>> gauges) {}
+            Supplier<Map<String, Double>> gauges,
+            Archiver archiver) {}
 
     public static SqlServer open(
             NodeConfig config,
@@ -172,6 +176,7 @@ public final class SqlServer implements AutoCloseable {
         var log =
                 new LogStatistics(dependencies.gauges, identity.currentDirectory(), store.times());
         var cluster = new NodeCluster(gateway, eventLog, digestCheck, log);
+        cluster.setArchive(dependencies.archiver.service());
         cluster.setHbaRules(() -> HbaFileRules.of(rules));
         cluster.setNodeSettings(config.asPostgresSettings());
         cluster.setJoinOptions(() -> ConfiguredTls.joinOptions(config));
@@ -195,7 +200,7 @@ public final class SqlServer implements AutoCloseable {
         port.setConnectionWaits(store::admit, leaderWait::await);
         return new SqlServer(
                 gateway,
-                dependencies.link,
+                dependencies,
                 formats,
                 asyncCommits,
                 transactions,
@@ -325,6 +330,7 @@ public final class SqlServer implements AutoCloseable {
             autoAnalyze.startIfDue();
             if (!gateway.isStarting()) {
                 gateway.limitInflightBytes(sessions.setting("ha.max_inflight_bytes"));
+                archiver.configure(sessions.systemValues());
             }
         } catch (SqlException e) {
             LOG.debug("sessions are looked after later", e);

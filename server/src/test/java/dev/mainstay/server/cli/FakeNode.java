@@ -5,6 +5,7 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Role;
 import dev.mainstay.server.admin.http.HttpPort;
 import dev.mainstay.server.admin.http.StandingGateway;
+import dev.mainstay.server.backup.InitialState;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.telemetry.Metrics;
 import java.io.IOException;
@@ -33,10 +34,10 @@ public final class FakeNode implements NodeStarter {
     }
 
     @Override
-    public void restore(Path backup, Path dataDirectory, BootstrapOptions bootstrap)
+    public Path restore(InitialState backup, Path dataDirectory, BootstrapOptions bootstrap)
             throws IOException {
-        Files.copy(backup, dataDirectory.resolve("restored"));
         writeBootstrap(dataDirectory, bootstrap);
+        return dataDirectory;
     }
 
     @Override

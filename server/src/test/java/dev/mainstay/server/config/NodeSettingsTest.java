@@ -14,7 +14,7 @@ class NodeSettingsTest {
     void everySetting_isDocumented() {
         assertThat(NodeSettings.all()).isNotEmpty();
         for (var setting : NodeSettings.all().values()) {
-            assertThat(setting.key()).matches("[a-z]+(\\.[a-z_]+)+");
+            assertThat(setting.key()).matches("[a-z]+(\\.[a-z0-9_]+)+");
             assertThat(setting.description()).as(setting.key()).endsWith(".").contains(" ");
             assertThat(setting.shownDefault()).as(setting.key()).isNotBlank();
             assertThat(setting.range()).as(setting.key()).isNotBlank();
@@ -59,6 +59,12 @@ class NodeSettingsTest {
                         Map.entry("security.tls.revoked", "revoked.crl"),
                         Map.entry("security.tls.http", "true"),
                         Map.entry("security.insecure", "true"),
+                        Map.entry("archive.key_file", "archive.key"),
+                        Map.entry("archive.trial", "true"),
+                        Map.entry("archive.s3.endpoint", "http://127.0.0.1:9000"),
+                        Map.entry("archive.s3.region", "eu-west-1"),
+                        Map.entry("archive.s3.path_style", "false"),
+                        Map.entry("archive.s3.credentials_file", "s3"),
                         Map.entry("security.hba_file", "pg_hba.conf"),
                         Map.entry("security.tls.required", "false"));
         for (var setting : NodeSettings.all().values()) {

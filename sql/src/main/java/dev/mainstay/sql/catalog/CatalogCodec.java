@@ -154,6 +154,11 @@ public final class CatalogCodec {
         values.keySet()
                 .forEach(name ->
                         to.uses(Feature.LEADER_PRIORITY, name.startsWith("ha.leader_priority")));
+        to.uses(
+                Feature.ARCHIVE,
+                values.keySet().stream()
+                        .anyMatch(name ->
+                                name.startsWith("ha.archive") || name.equals("archive_timeout")));
         return to.texts(values);
     }
 

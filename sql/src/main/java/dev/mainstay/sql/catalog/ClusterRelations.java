@@ -31,6 +31,17 @@ final class ClusterRelations {
                         new ColumnSpec("is_member", Oids.BOOL),
                         new ColumnSpec("is_reachable", Oids.BOOL)));
         all.addAll(intake());
+        all.add(
+                relation(
+                        20,
+                        "recovery_window",
+                        timestamp("oldest"),
+                        timestamp("newest"),
+                        new ColumnSpec("oldest_lsn", Oids.PG_LSN),
+                        new ColumnSpec("newest_lsn", Oids.PG_LSN),
+                        new ColumnSpec("base_backups", Oids.INT4),
+                        timestamp("last_base_backup"),
+                        text("timeline")));
         var statements = statements();
         all.add(statements);
         all.add(ofMembers(13, "stat_statements", statements.name(), List.of(statements)));

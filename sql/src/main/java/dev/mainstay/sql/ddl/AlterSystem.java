@@ -67,6 +67,12 @@ final class AlterSystem {
                             "parameter \"" + name + "\" cannot be set for one member")
                     .withDetail("A commit must mean the same whichever member leads.");
         }
+        if (name.startsWith("ha.archive") || name.equals("archive_timeout")) {
+            throw new SqlException(
+                            SqlState.CANT_CHANGE_RUNTIME_PARAM,
+                            "parameter \"" + name + "\" cannot be set for one member")
+                    .withDetail("The members write one archive together.");
+        }
         var key = name + RoleSettings.ON_MEMBER + member;
         if (!ddl.view().system().containsKey(key) && !ddl.memberNames().contains(member)) {
             throw new SqlException(

@@ -99,6 +99,11 @@ public interface Cluster {
         return Map.of();
     }
 
+    /// Returns the archive's service; null if this node cannot archive.
+    default @Nullable ArchiveService archive() {
+        return null;
+    }
+
     /// Returns this node's name.
     String self();
 

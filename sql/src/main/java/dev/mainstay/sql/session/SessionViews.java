@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.PgDatabase;
+import dev.mainstay.sql.service.ArchiveService;
 import dev.mainstay.sql.service.Backends.Activity;
 import dev.mainstay.sql.service.ServerRows;
 import dev.mainstay.sql.service.TableActivity.Kind;
@@ -55,8 +56,7 @@ final class SessionViews implements ServerRows {
             case "pg_stat_progress_copy" -> new ProgressViews(context).rows(true);
             case "pg_stat_progress_create_index" -> new ProgressViews(context).rows(false);
             case "pg_stat_ssl" -> encryption();
-            case "pg_stat_archiver" ->
-                    List.of(Map.of("archived_count", 0L, "failed_count", 0L, RESET, started()));
+            case "pg_stat_archiver" -> List.of(archiver());
             case "pg_stat_bgwriter" -> List.of(Map.of(RESET, started()));
             case "pg_stat_wal" ->
                     List.of(
@@ -72,6 +72,23 @@ final class SessionViews implements ServerRows {
             case "pg_locks" -> new LockView(context.node, context).rows();
             default -> List.of();
         };
+    }
+
+    private Map<String, @Nullable Object> archiver() {
+        var archive = context.env.engine().cluster().archive();
+        var counts =
+                archive == null
+                        ? new ArchiveService.Statistics(0, null, null, 0, null, null)
+                        : archive.statistics();
+        var row = new HashMap<String, @Nullable Object>();
+        row.put("archived_count", counts.archived());
+        row.put("last_archived_wal", counts.lastArchived());
+        row.put("last_archived_time", counts.archivedMicros());
+        row.put("failed_count", counts.failed());
+        row.put("last_failed_wal", counts.lastFailed());
+        row.put("last_failed_time", counts.failedMicros());
+        row.put(RESET, started());
+        return row;
     }
 
     private long started() {

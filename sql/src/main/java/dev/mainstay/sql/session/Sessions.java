@@ -215,6 +215,11 @@ public final class Sessions implements Backends, AutoCloseable {
         return SettingRules.number(name, catalog.system());
     }
 
+    /// Returns what ALTER SYSTEM has set, as of the last [#setting] or statement.
+    public Map<String, String> systemValues() {
+        return catalog.system();
+    }
+
     /// Returns how long open transactions may continue when this node stops.
     public Duration drainTimeout() {
         if (!open.isEmpty()) {

@@ -51,7 +51,9 @@ final class SettingCommands {
             }
         } else {
             var setting = SettingList.find(show.name());
-            if (setting != null && setting.context() == Setting.Context.SIGHUP) {
+            if (setting != null
+                    && (setting.context() == Setting.Context.SIGHUP
+                            || setting.name().equals("archive_mode"))) {
                 // Another session may have changed the setting with ALTER SYSTEM.
                 context.node.currentCatalog();
             }

@@ -22,6 +22,7 @@ final class SettingChecks {
                     throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED,
                             "parameter \"ha.as_of\" can be set only for a session");
+            case "ha.archive" -> archive(name, value);
             case "ha.min_lsn" -> position(name, value);
             case "synchronous_standby_names" -> {
                 StandbyNames.parse(value);
@@ -49,6 +50,17 @@ final class SettingChecks {
                     .withDetail(String.valueOf(e.getMessage()));
         }
         throw SettingValueParser.invalidValue(setting.name(), value);
+    }
+
+    /// The error omits the value, which may hold a password.
+    private static String archive(String name, String value) {
+        try {
+            return value.isEmpty() ? value : ArchiveUrl.parse(value).toString();
+        } catch (IllegalArgumentException e) {
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "invalid value for parameter \"" + name + "\": " + e.getMessage());
+        }
     }
 
     private static String position(String name, String value) {

@@ -48,20 +48,22 @@ public final class SettingList {
                     Map.entry("log_timezone", "Etc/UTC"),
                     Map.entry("port", "7400"),
                     Map.entry("archive_command", ""),
+                    Map.entry("archive_timeout", "60"),
                     Map.entry("max_standby_archive_delay", "-1"),
                     Map.entry("max_standby_streaming_delay", "-1"));
 
     /// PostgreSQL's replication settings that can be read but have no effect.
     private static final Pattern IGNORED_REPLICATION =
             Pattern.compile(
-                    "archive_.*|recovery_.*|restore_command|max_standby_.*|hot_standby_feedback"
-                            + "|log_recovery_conflict_waits|.*_slots?(_.*)?|max_wal_senders"
-                            + "|wal_(keep_size|sender_.*|receiver_.*|retrieve_.*)"
-                            + "|promote_trigger_file|vacuum_defer_cleanup_age");
+                    "archive_(?!mode).*|recovery_.*|restore_command|max_standby_.*|hot_standby_feedback"
+                        + "|log_recovery_conflict_waits|.*_slots?(_.*)?|max_wal_senders"
+                        + "|wal_(keep_size|sender_.*|receiver_.*|retrieve_.*)"
+                        + "|promote_trigger_file|vacuum_defer_cleanup_age");
 
     /// The settings of the whole server that the cluster obeys. ALTER SYSTEM sets them.
     public static final Set<String> CLUSTER_WIDE =
             Set.of(
+                    "archive_timeout",
                     "autovacuum",
                     "autovacuum_analyze_scale_factor",
                     "autovacuum_analyze_threshold",

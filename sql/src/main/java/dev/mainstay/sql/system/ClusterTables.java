@@ -39,6 +39,7 @@ final class ClusterTables {
         tables.put("ha.lost_commits", ClusterTables::lostCommits);
         tables.put("ha.sync_check", ClusterTables::syncCheck);
         tables.put("ha.failover_history", ClusterTables::failovers);
+        ArchiveTables.addTo(tables);
     }
 
     private static void hbaRules(SystemScan request) {
@@ -417,6 +418,8 @@ final class ClusterTables {
                         .map(Node::name)
                         .collect(Collectors.joining(", "));
         var down = silent.isEmpty() ? "" : "; does not answer: " + silent;
+        var archive = cluster(request).archive();
+        var problems = archive == null ? List.<String>of() : archive.problems();
         String status;
         String detail;
         if (reachable < majority || leader == null) {
@@ -426,7 +429,7 @@ final class ClusterTables {
             status = "critical";
             detail = "no further failure is survived";
         } else {
-            status = silent.isEmpty() ? "ok" : "degraded";
+            status = silent.isEmpty() && problems.isEmpty() ? "ok" : "degraded";
             detail = "%d more may fail".formatted(survived);
         }
         request.add(
@@ -437,6 +440,11 @@ final class ClusterTables {
                         .int4(majority)
                         .int4(survived)
                         .text(leader)
-                        .text(detail + down));
+                        .text(
+                                detail
+                                        + down
+                                        + problems.stream()
+                                                .map("; "::concat)
+                                                .collect(Collectors.joining())));
     }
 }

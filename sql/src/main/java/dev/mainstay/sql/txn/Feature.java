@@ -40,6 +40,9 @@ public enum Feature {
     /// Stored descriptors of databases, and the keys and locks of any database but the first.
     DATABASES(3, "more than one database"),
 
+    /// The settings of the archive, which every member must obey by keeping its log.
+    ARCHIVE(3, "archiving"),
+
     /// Publications, replica identities, slots for `pgoutput`, and subscriptions.
     LOGICAL_REPLICATION(3, "logical replication"),
 

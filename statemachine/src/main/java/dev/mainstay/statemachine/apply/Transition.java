@@ -87,7 +87,17 @@ public final class Transition {
     private record Waiters(Predicate<TxnId> isAwaited, AnswerBudget room) {}
 
     /// An entry's log position and the leader's timestamp.
-    public record Header(long index, long term, long leaderMicros) {}
+    ///
+    /// @param commandsMax how many of the entry's commands are executed; a member executes all
+    public record Header(long index, long term, long leaderMicros, int commandsMax) {
+        public Header(long index, long term, long leaderMicros) {
+            this(index, term, leaderMicros, Integer.MAX_VALUE);
+        }
+
+        public Header withCommandsMax(int count) {
+            return new Header(index, term, leaderMicros, count);
+        }
+    }
 
     /// Applies the entry's commands to the state that `before` describes, and puts the writes into
     /// `batch`.
@@ -107,7 +117,7 @@ public final class Transition {
             versions.readAhead(keysToReadAhead(entry));
         }
         boolean hasMovedIntents = false;
-        for (int i : order(entry)) {
+        for (int i : Arrays.copyOf(order(entry), Math.min(entry.size(), header.commandsMax))) {
             var decoded = entry.get(i);
             // Parts advance the LSN only at their commit. Otherwise they could evict the changes
             // that the commit is validated against.

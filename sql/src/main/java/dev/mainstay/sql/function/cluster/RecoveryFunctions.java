@@ -8,8 +8,10 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.service.ArchiveService;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.type.Interval;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecoveryFunctions {
 
     private static final long MILLI = 1_000;
+    private static final int POINT_NAME_BYTES_MAX = 63;
 
     private RecoveryFunctions() {}
 
@@ -43,8 +46,8 @@ public final class RecoveryFunctions {
                 .two("pg_promote", RecoveryFunctions::promote)
                 .zero("ha_staleness", RecoveryFunctions::staleness)
                 .many("ha_switchover", RecoveryFunctions::switchOver)
-                .zero("pg_switch_wal", call -> onLeader(call, "pg_switch_wal"))
-                .one("pg_create_restore_point", (call, _) -> onLeader(call, "a restore point"))
+                .zero("pg_switch_wal", RecoveryFunctions::switchSegment)
+                .one("pg_create_restore_point", RecoveryFunctions::createRestorePoint)
                 .two("pg_backup_start", (call, _, _) -> onLeader(call, "pg_backup_start"));
     }
 
@@ -105,6 +108,33 @@ public final class RecoveryFunctions {
         return new SqlException(
                         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "recovery is in progress")
                 .withHint(what + " cannot be executed during recovery.");
+    }
+
+    private static Object switchSegment(CallSite call) {
+        checkMaySwitch(call, "pg_switch_wal");
+        checkLeader(call);
+        var archive = archive(call);
+        return archive == null ? current(call) : (Object) archive.switchSegment();
+    }
+
+    private static Object createRestorePoint(CallSite call, @Nullable Object argument) {
+        checkMaySwitch(call, "pg_create_restore_point");
+        checkLeader(call);
+        var name = String.valueOf(argument);
+        if (name.getBytes(StandardCharsets.UTF_8).length > POINT_NAME_BYTES_MAX) {
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "value too long for restore point (maximum %d characters)"
+                            .formatted(POINT_NAME_BYTES_MAX));
+        }
+        var archive = archive(call);
+        return archive == null ? current(call) : (Object) archive.createRestorePoint(name);
+    }
+
+    /// Returns null if the cluster does not archive. Like PostgreSQL, the functions then still
+    /// succeed.
+    private static @Nullable ArchiveService archive(CallSite call) {
+        return "on".equals(call.env().setting("archive_mode")) ? cluster(call).archive() : null;
     }
 
     private static Object onLeader(CallSite call, String what) {

@@ -1,0 +1,203 @@
+package dev.mainstay.server.archive;
+
+import com.google.gson.Gson;
+import dev.mainstay.consensus.CommittedEntry;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.backup.StateImage;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.Outcome;
+import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.statemachine.command.Command.PutSetting;
+import dev.mainstay.statemachine.command.CommandCodec;
+import dev.mainstay.statemachine.command.Verdict;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and writes the replicated settings `archive.*`, through which the members coordinate.
+/// Thread-safe; methods that throw `IOException` wait for the cluster.
+final class ArchiveState {
+    private static final String STATUS = StateImage.ARCHIVE_STATUS;
+    private static final String REPORT = "archive.member.";
+
+    /// Holds the LSN up to which `pg_switch_wal` wants the log archived.
+    private static final String SWITCH = "archive.switch";
+
+    /// Each holds a restore point that is not archived yet: its LSN, a blank, and its name.
+    private static final String POINT = "archive.point.";
+
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(7);
+
+    private final Gateway gateway;
+
+    /// A restore point that waits for the archiver.
+    record PendingPoint(String setting, long lsn, String name) {}
+
+    /// Keeps a node without an archive from loading the JSON library.
+    private static final class Json {
+        static final Gson GSON = new Gson();
+    }
+
+    ArchiveState(Gateway gateway) {
+        this.gateway = gateway;
+    }
+
+    static long nowMicros() {
+        return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+    }
+
+    /// Returns whether an entry has nothing but what the archiver itself writes. Recording that
+    /// such entries are archived would make the next ones, and an idle cluster would never come to
+    /// rest.
+    static boolean isBookkeeping(CommittedEntry entry) {
+        return !entry.hasCommands()
+                || entry.decode().commands().stream()
+                        .allMatch(command ->
+                                CommandCodec.decode(command) instanceof PutSetting put
+                                        && (put.name().equals(STATUS)
+                                                || put.name().startsWith(REPORT)));
+    }
+
+    /// Identifies the line of log entries that this cluster writes. A status with another owner was
+    /// inherited, and its timeline must be left alone.
+    String owner() {
+        return HexFormat.of().toHexDigits(gateway.clusterId());
+    }
+
+    ArchiveStatus status() {
+        return parse(read(STATUS));
+    }
+
+    private ArchiveStatus parse(byte @Nullable [] stored) {
+        var status = stored == null ? null : Json.GSON.fromJson(text(stored), ArchiveStatus.class);
+        var owner = owner();
+        return status != null && status.owner().equals(owner) ? status : ArchiveStatus.off(owner);
+    }
+
+    /// Changes the status, if this member still leads in `term` and nobody else changes it.
+    void update(long term, UnaryOperator<ArchiveStatus> change) throws IOException {
+        var stored = read(STATUS);
+        var before = parse(stored);
+        var after = change.apply(before);
+        if (!after.equals(before)) {
+            requireTerm(term);
+            write(STATUS, Json.GSON.toJson(after), stored == null ? new byte[0] : stored);
+        }
+    }
+
+    /// Returns a member's report about a timeline, which is blank if it has made none.
+    ArchiverReport report(MemberId member, String timeline) {
+        var stored = read(REPORT + member);
+        var report = stored == null ? null : Json.GSON.fromJson(text(stored), ArchiverReport.class);
+        return report != null && report.timeline().equals(timeline)
+                ? report
+                : ArchiverReport.blank(timeline);
+    }
+
+    /// Stores this member's report, if it has changed.
+    void publish(ArchiverReport report) throws IOException {
+        var self = gateway.status().self();
+        if (!report.equals(report(self, report.timeline()))) {
+            write(REPORT + self, Json.GSON.toJson(report), null);
+        }
+    }
+
+    /// Asks the leader to archive the log now, and returns an LSN that is after every commit that
+    /// was acknowledged before.
+    long requestSwitch() throws IOException {
+        awaitStrict();
+        write(SWITCH, Long.toString(gateway.store().position().lsn()), null);
+        return gateway.store().position().lsn();
+    }
+
+    /// Returns an LSN that the archive must get beyond; -1 if there is none.
+    long switchLsn() {
+        var stored = read(SWITCH);
+        return stored == null ? -1 : Long.parseLong(text(stored));
+    }
+
+    void addPoint(long lsn, String name) throws IOException {
+        write(POINT + gateway.newId(), lsn + " " + name, null);
+    }
+
+    List<PendingPoint> pendingPoints() {
+        try (var view = gateway.store().openReadView()) {
+            return view.settings(POINT).stream()
+                    .map(setting -> {
+                        var words = text(setting.value()).split(" ", 2);
+                        return new PendingPoint(setting.name(), Long.parseLong(words[0]), words[1]);
+                    })
+                    .toList();
+        }
+    }
+
+    void remove(PendingPoint point) throws IOException {
+        write(point.setting, null, null);
+    }
+
+    /// Waits until this node has every commit that was acknowledged before.
+    void awaitStrict() throws IOException {
+        var ready = new CompletableFuture<Readiness>();
+        gateway.whenStrict(System.nanoTime() + TIMEOUT_NANOS, ready::complete);
+        if (!(await(ready) instanceof Readiness.Ready)) {
+            throw new IOException("no leader answers");
+        }
+    }
+
+    /// Throws unless a majority confirms now that this member leads in `term`.
+    void proveLeadership(long term) throws IOException {
+        awaitStrict();
+        requireTerm(term);
+    }
+
+    void requireTerm(long term) throws IOException {
+        if (gateway.leadingTerm() != term) {
+            throw new IOException("this member no longer leads");
+        }
+    }
+
+    private byte @Nullable [] read(String name) {
+        try (var view = gateway.store().openReadView()) {
+            return view.setting(name);
+        }
+    }
+
+    private static String text(byte[] stored) {
+        return new String(stored, StandardCharsets.UTF_8);
+    }
+
+    private void write(String name, @Nullable String value, byte @Nullable [] expected)
+            throws IOException {
+        var bytes = value == null ? null : value.getBytes(StandardCharsets.UTF_8);
+        var outcome = new CompletableFuture<Outcome>();
+        gateway.write(
+                new PutSetting(gateway.newId(), gateway.since(), name, bytes, expected),
+                System.nanoTime() + TIMEOUT_NANOS,
+                outcome::complete);
+        if (!(await(outcome) instanceof Outcome.Applied applied
+                && applied.result().verdict() instanceof Verdict.Done)) {
+            throw new IOException("the cluster did not confirm the write of " + name);
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> result) throws IOException {
+        try {
+            return result.get(2 * TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("the cluster does not answer", e);
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package dev.mainstay.server.archive;
+
+import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.consensus.LogHolds;
+import dev.mainstay.consensus.LogIndex;
+import dev.mainstay.consensus.ReplicatedLog;
+import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.sql.service.ArchiveService;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A node's part in archiving. Until `ha.archive` is set, it has no thread and holds no log.
+///
+/// Every member keeps the log that the archive lacks, because any of them may lead next. A member
+/// gives up that hold at `ha.archive_keep_size`, or when the held log is larger than the free space
+/// above `disk.reserve`. So an archive that is down cannot fill the disk. Commits never wait for
+/// the archive.
+public final class Archiver implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
+    private static final String HOLD = "archive";
+
+    /// An archive that makes no progress for this long is reported, although no call has failed.
+    private static final Duration STALL = Duration.ofSeconds(60);
+
+    private final Gateway gateway;
+    private final ReplicatedLog log;
+    private final LogHolds holds;
+    private final NodeConfig config;
+    private final ArchiveState state;
+    private final NodeArchiveService service;
+
+    /// Null until SQL has read the settings. Volatile: written by SQL's upkeep.
+    private volatile @Nullable ArchiveSettings settings;
+
+    /// Volatile: written by [#runUpkeep].
+    private volatile long heldBytes;
+
+    /// Null until the cluster archives. Volatile: written by [#runUpkeep].
+    private volatile @Nullable Workers workers;
+
+    /// Guarded by this object's monitor.
+    private boolean isClosed;
+
+    private record Workers(MemberArchiver member, List<ArchiveThread> threads) {}
+
+    public Archiver(Gateway gateway, ReplicatedLog log, LogHolds holds, NodeConfig config)
+            throws IOException {
+        this.gateway = gateway;
+        this.log = log;
+        this.holds = holds;
+        this.config = config;
+        state = new ArchiveState(gateway);
+        service = new NodeArchiveService(gateway, state, config.archive());
+        holdLog(state.status());
+        DurableFiles.deleteTree(BackupUpload.scratch(config));
+    }
+
+    public ArchiveService service() {
+        return service;
+    }
+
+    /// Takes the settings from what ALTER SYSTEM has set.
+    public void configure(Map<String, String> systemValues) {
+        settings = ArchiveSettings.of(systemValues);
+    }
+
+    /// Renews the hold on the log, and publishes this member's report. Called periodically by one
+    /// thread, which may wait for the cluster but never waits for the archive.
+    public void runUpkeep() {
+        try {
+            var status = state.status();
+            holdLog(status);
+            var known = settings;
+            if (workers == null
+                    && known != null
+                    && !(known.url().isEmpty() && status.url().isEmpty())) {
+                start();
+            }
+            publishReport(status);
+        } catch (IOException e) {
+            LOG.debug("the archiver's upkeep is repeated later", e);
+        }
+    }
+
+    private void holdLog(ArchiveStatus status) throws IOException {
+        if (!status.isOpen()) {
+            heldBytes = 0;
+            holds.release(HOLD);
+            return;
+        }
+        var running = workers;
+        long gapAfter = status.log().gapAfter();
+        boolean mayFillGap =
+                gapAfter != ArchiveStatus.NO_GAP
+                        && (running == null || !running.member.hasTriedGap(gapAfter));
+        var after = new LogIndex(mayFillGap ? gapAfter : status.log().index());
+        long bytes = log.closedBytesAfter(after);
+        heldBytes = bytes;
+        var known = settings;
+        long spare =
+                Files.getFileStore(config.directory()).getUsableSpace()
+                        - config.raft().diskReserveBytes();
+        if (bytes
+                > Math.min(
+                        spare,
+                        (known == null ? ArchiveSettings.of(Map.of()) : known).keptBytes())) {
+            holds.release(HOLD);
+        } else {
+            holds.hold(HOLD, after);
+        }
+    }
+
+    private synchronized void start() {
+        if (isClosed) {
+            return;
+        }
+        var member = new MemberArchiver(gateway, log, state, config);
+        var leader = new LeaderArchiver(gateway, log, state, config.archive());
+        Supplier<ArchiveSettings> current = () -> Objects.requireNonNull(settings);
+        var threads =
+                List.of(
+                        new ArchiveThread("archive-member", member, current),
+                        new ArchiveThread("archive-leader", leader, current));
+        threads.forEach(ArchiveThread::start);
+        workers = new Workers(member, threads);
+    }
+
+    private void publishReport(ArchiveStatus status) throws IOException {
+        var running = workers;
+        if (running == null || status.url().isEmpty() || !MemberArchiver.takesPart(gateway)) {
+            return;
+        }
+        var report = running.member.report(status.timeline());
+        if (running.threads.stream().anyMatch(thread -> thread.silence().compareTo(STALL) > 0)) {
+            report =
+                    report.withAccess("the archive has not answered for more than a minute", false);
+        }
+        state.publish(report);
+    }
+
+    /// Returns the metrics by name.
+    public Map<String, Long> gauges() {
+        var status = state.status();
+        return Map.of(
+                "enabled",
+                status.url().isEmpty() ? 0L : 1L,
+                "failing",
+                service.problems().isEmpty() ? 0L : 1L,
+                "segments",
+                status.log().count(),
+                "failures",
+                status.failures().count(),
+                "held_bytes",
+                heldBytes,
+                "last_backup_timestamp_seconds",
+                status.backup().newestMicros() / 1_000_000);
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        var running = workers;
+        try {
+            for (var thread : running == null ? List.<ArchiveThread>of() : running.threads) {
+                thread.stop();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

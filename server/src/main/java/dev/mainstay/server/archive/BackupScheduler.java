@@ -1,0 +1,212 @@
+package dev.mainstay.server.archive;
+
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.archive.ArchiveStatus.Backup;
+import dev.mainstay.server.archive.store.DamagedFileException;
+import dev.mainstay.server.archive.timeline.BaseBackup;
+import dev.mainstay.server.archive.timeline.Timeline;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.Members.MemberReport;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Decides when a base backup is due, and which member takes it. Belongs to the [LeaderArchiver]'s
+/// thread.
+///
+/// The request is part of the replicated status, so a base backup goes on through a failover.
+final class BackupScheduler {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
+
+    /// The pause after a failure, after a gap that other members may fill, and between two checks
+    /// that the asked member is alive.
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /// How often the archive is listed to find lost files.
+    private static final long REVIEW_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    /// A member that misses this many checks in a row loses its request.
+    private static final int MISSED_CHECKS_MAX = 3;
+
+    /// A follower that lags more would not even see its request soon.
+    private static final long LAG_ENTRIES_MAX = 100_000;
+
+    private final Gateway gateway;
+    private final ArchiveState state;
+    private final Timeline timeline;
+    private final long term;
+
+    /// The newest base backup, if it is whole and the log continues from it.
+    private @Nullable BaseBackup usable;
+
+    private long reviewNanos = System.nanoTime();
+    private long pausedUntilNanos = System.nanoTime();
+    private int missedChecks;
+    private int failuresInARow;
+
+    BackupScheduler(Gateway gateway, ArchiveState state, Timeline timeline, long term) {
+        this.gateway = gateway;
+        this.state = state;
+        this.timeline = timeline;
+        this.term = term;
+    }
+
+    void reviewAfterGap() {
+        pausedUntilNanos = System.nanoTime() + PAUSE_NANOS;
+        reviewNanos = System.nanoTime();
+    }
+
+    /// Ends the pending request if its member has reported. Returns whether a base backup is new.
+    boolean collectResult(long archivedIndex) throws IOException {
+        var asked = state.status().backup();
+        if (!asked.isPending()) {
+            return false;
+        }
+        var member = MemberId.parse(asked.member());
+        var report = state.report(member, timeline.name());
+        if (report.finishedRequest() != asked.request()) {
+            return false;
+        }
+        boolean isTaken = report.backupProblem().isEmpty();
+        var problem =
+                isTaken
+                        ? ""
+                        : "the base backup on %s failed: %s"
+                                .formatted(member.name(), report.backupProblem());
+        var finished =
+                new Backup(asked.request(), asked.member(), false, problem, asked.newestMicros());
+        state.update(
+                term,
+                status ->
+                        status.with(finished)
+                                .with(
+                                        isTaken
+                                                ? status.failures()
+                                                : status.failures()
+                                                        .plus(
+                                                                "base backup",
+                                                                status.failures().problem())));
+        failuresInARow = isTaken ? 0 : failuresInARow + 1;
+        pausedUntilNanos =
+                System.nanoTime() + (isTaken ? 0 : PAUSE_NANOS << Math.min(failuresInARow - 1, 5));
+        review(archivedIndex);
+        return isTaken;
+    }
+
+    void requestIfDue(ArchiveSettings settings, long archivedIndex) throws IOException {
+        long now = System.nanoTime();
+        if (now - pausedUntilNanos < 0) {
+            return;
+        }
+        if (now - reviewNanos >= 0) {
+            review(archivedIndex);
+        }
+        var last = state.status().backup();
+        if (last.isPending()) {
+            boolean isAlive =
+                    ableMembers().stream()
+                            .anyMatch(member -> member.toString().equals(last.member()));
+            missedChecks = isAlive ? 0 : missedChecks + 1;
+            pausedUntilNanos = now + PAUSE_NANOS;
+            if (missedChecks >= MISSED_CHECKS_MAX) {
+                request(last, true);
+            }
+        } else if (usable == null
+                || ArchiveState.nowMicros() - usable.at().micros()
+                        >= TimeUnit.MICROSECONDS.convert(settings.backupInterval())) {
+            request(last, !last.problem().isEmpty());
+        }
+    }
+
+    /// Finds out from the archive whether the newest state can be restored.
+    private void review(long archivedIndex) throws IOException {
+        reviewNanos = System.nanoTime() + REVIEW_NANOS;
+        var windows = timeline.list().windows();
+        var newest = windows.isEmpty() ? null : windows.getLast().backups().getLast();
+        boolean isUsable =
+                newest != null
+                        && windows.getLast().newest().index() >= archivedIndex
+                        && isWhole(newest);
+        usable = isUsable ? newest : null;
+        long micros = newest == null ? 0 : newest.at().micros();
+        state.update(
+                term,
+                status -> {
+                    var last = status.backup();
+                    return status.with(
+                                    new Backup(
+                                            last.request(),
+                                            last.member(),
+                                            last.isPending(),
+                                            last.problem(),
+                                            micros))
+                            .with(
+                                    isUsable
+                                            ? status.log()
+                                                    .at(status.log().index(), ArchiveStatus.NO_GAP)
+                                            : status.log());
+                });
+    }
+
+    private boolean isWhole(BaseBackup backup) throws IOException {
+        try {
+            var contents = timeline.contents();
+            return timeline.read(backup).files().stream()
+                    .allMatch(file -> contents.containsKey(file.hash()));
+        } catch (DamagedFileException e) {
+            LOG.warn("{}", e.getMessage());
+            return false;
+        }
+    }
+
+    /// Asks a follower if there is one. The follower that took the last base backup is best,
+    /// because the archive has most of its files.
+    private void request(Backup last, boolean hasFailed) throws IOException {
+        var self = gateway.status().self();
+        var followers = ableMembers().stream().filter(member -> !member.equals(self)).toList();
+        var same =
+                followers.stream()
+                        .filter(member -> member.toString().equals(last.member()))
+                        .findFirst();
+        // After a failure the members take turns, the leader last.
+        int next = same.isEmpty() ? 0 : followers.indexOf(same.get()) + (hasFailed ? 1 : 0);
+        var chosen = next < followers.size() ? followers.get(next) : self;
+        long request = gateway.store().position().index();
+        missedChecks = 0;
+        state.update(
+                term,
+                status ->
+                        status.with(
+                                new Backup(
+                                        request,
+                                        chosen.toString(),
+                                        true,
+                                        last.problem(),
+                                        last.newestMicros())));
+    }
+
+    private List<MemberId> ableMembers() throws IOException {
+        try {
+            return gateway.members().collectReports(ASK_TIMEOUT).stream()
+                    .filter(this::isAble)
+                    .map(report -> report.member().id())
+                    .toList();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+    }
+
+    private boolean isAble(MemberReport report) {
+        return report.applied() >= 0
+                && report.lag() < LAG_ENTRIES_MAX
+                && !report.isDiskFull()
+                && state.report(report.member().id(), timeline.name()).problem().isEmpty();
+    }
+}

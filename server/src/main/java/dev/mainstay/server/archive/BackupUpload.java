@@ -1,0 +1,166 @@
+package dev.mainstay.server.archive;
+
+import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.server.archive.store.TransferMonitor;
+import dev.mainstay.server.archive.timeline.BackupManifest;
+import dev.mainstay.server.archive.timeline.BackupManifest.StateFile;
+import dev.mainstay.server.archive.timeline.StateDigest;
+import dev.mainstay.server.archive.timeline.Timeline;
+import dev.mainstay.server.backup.StateImage;
+import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.gateway.Gateway;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Takes base backups of this member's state, and uploads the files that the archive lacks. Belongs
+/// to the [MemberArchiver]'s thread.
+///
+/// The checkpoint's hard links keep files that RocksDB has replaced since. So the upload gives up
+/// when the disk is nearly full.
+final class BackupUpload {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupUpload.class);
+    private static final int BUFFER_BYTES = 256 << 10;
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final Gateway gateway;
+    private final ArchiveState state;
+    private final Path image;
+    private final long bytesPerSecond;
+
+    /// The hashes of the last base backup's files, which saves reading those that RocksDB has kept.
+    private Map<FileIdentity, String> hashes = Map.of();
+
+    private long pacedNanos;
+    private long checkedNanos;
+
+    /// Identifies an unchanged file. The timeline matters because the hash depends on its key.
+    private record FileIdentity(
+            String timeline, String name, @Nullable Object inode, long bytes, FileTime modified) {}
+
+    BackupUpload(Gateway gateway, ArchiveState state, NodeConfig config) {
+        this.gateway = gateway;
+        this.state = state;
+        image = scratch(config);
+        bytesPerSecond = config.raft().checkpointRateBytes();
+    }
+
+    /// Returns the directory of the checkpoint during an upload.
+    static Path scratch(NodeConfig config) {
+        return config.directory().resolve("archiving");
+    }
+
+    void run(Timeline timeline, long request, TransferMonitor monitor) throws IOException {
+        state.awaitStrict();
+        requireWanted(request);
+        pacedNanos = System.nanoTime();
+        checkedNanos = pacedNanos;
+        DurableFiles.deleteTree(image);
+        try {
+            var _ = gateway.store().writeCheckpoint(image);
+            List<Path> paths;
+            try (var listed = Files.list(image)) {
+                paths = listed.sorted().toList();
+            }
+            StateDigest digest;
+            try (var store = StateImage.openReadOnly(image)) {
+                digest = StateDigest.of(store);
+            }
+            var files = upload(timeline, paths, bytes -> pace(bytes, request, monitor));
+            // Nothing is pruned while the request stands, so the reused files are still there.
+            state.awaitStrict();
+            requireWanted(request);
+            var backup =
+                    timeline.write(
+                            new BackupManifest(digest, gateway.status().self().name(), files));
+            LOG.info("has archived the base backup {}", timeline.path(backup.name()));
+        } finally {
+            DurableFiles.deleteTree(image);
+        }
+    }
+
+    private List<StateFile> upload(Timeline timeline, List<Path> paths, TransferMonitor monitor)
+            throws IOException {
+        var archived = new HashSet<>(timeline.contents().keySet());
+        var known = new HashMap<FileIdentity, String>();
+        var files = new ArrayList<StateFile>();
+        for (var path : paths) {
+            var name = path.getFileName().toString();
+            var attributes = Files.readAttributes(path, BasicFileAttributes.class);
+            var identity =
+                    new FileIdentity(
+                            timeline.name(),
+                            name,
+                            attributes.fileKey(),
+                            attributes.size(),
+                            attributes.lastModifiedTime());
+            // Only table files never change.
+            var hash = name.endsWith(".sst") ? hashes.get(identity) : null;
+            if (hash == null || !archived.contains(hash)) {
+                hash = timeline.files().nameOf(out -> copy(path, out, monitor));
+            }
+            var file = new StateFile(name, attributes.size(), hash);
+            if (archived.add(hash)) {
+                timeline.files()
+                        .write(timeline.path(file.storedName()), out -> copy(path, out, monitor));
+            }
+            known.put(identity, hash);
+            files.add(file);
+        }
+        hashes = known;
+        return files;
+    }
+
+    private static void copy(Path file, OutputStream out, TransferMonitor monitor)
+            throws IOException {
+        try (var in = Files.newInputStream(file)) {
+            var buffer = new byte[BUFFER_BYTES];
+            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                out.write(buffer, 0, count);
+                monitor.transferred(count);
+            }
+        }
+    }
+
+    /// Keeps to `ha.snapshot_rate_limit`, and ends an upload that is no longer wanted.
+    private void pace(long bytes, long request, TransferMonitor monitor) throws IOException {
+        monitor.transferred(bytes);
+        long now = System.nanoTime();
+        pacedNanos += TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond;
+        if (pacedNanos - now > 0) {
+            LockSupport.parkNanos(pacedNanos - now);
+        } else {
+            pacedNanos = now;
+        }
+        if (now - checkedNanos > CHECK_NANOS) {
+            checkedNanos = now;
+            requireWanted(request);
+        }
+    }
+
+    private void requireWanted(long request) throws IOException {
+        var asked = state.status().backup();
+        if (!asked.isPending() || asked.request() != request) {
+            throw new IOException("the leader has withdrawn its request");
+        }
+        if (gateway.isDiskFull()) {
+            throw new IOException("this member's disk is nearly full");
+        }
+        if (gateway.isDiverged()) {
+            throw new IOException("this member's data differs from the others'");
+        }
+    }
+}

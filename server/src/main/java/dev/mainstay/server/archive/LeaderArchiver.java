@@ -1,0 +1,185 @@
+package dev.mainstay.server.archive;
+
+import dev.mainstay.consensus.ReplicatedLog;
+import dev.mainstay.server.archive.store.ArchiveFiles;
+import dev.mainstay.server.archive.store.TransferMonitor;
+import dev.mainstay.server.archive.timeline.Timeline;
+import dev.mainstay.server.config.ArchiveAccess;
+import dev.mainstay.server.gateway.Gateway;
+import java.io.IOException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The leader's task: opens the timeline, runs the shipper, the scheduler and the pruner on it, and
+/// records their failures.
+///
+/// After a failure and in each new term, the task starts again from a listing of the archive. So a
+/// new leader continues exactly where the old one stopped, whatever that one has recorded.
+final class LeaderArchiver implements ArchiveTask {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderArchiver.class);
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(10);
+
+    private final Gateway gateway;
+    private final ReplicatedLog log;
+    private final ArchiveState state;
+    private final ArchiveAccess access;
+    private final ArchivePruner pruner;
+
+    private long term;
+    private @Nullable ArchiveSettings lastSettings;
+    private @Nullable Connection connection;
+    private int failuresInARow;
+    private long retryNanos = System.nanoTime();
+
+    private record Connection(Timeline timeline, LogShipper shipper, BackupScheduler scheduler) {}
+
+    LeaderArchiver(Gateway gateway, ReplicatedLog log, ArchiveState state, ArchiveAccess access) {
+        this.gateway = gateway;
+        this.log = log;
+        this.state = state;
+        this.access = access;
+        pruner = new ArchivePruner(state);
+    }
+
+    @Override
+    public void step(ArchiveSettings settings, TransferMonitor monitor) throws IOException {
+        long leading = gateway.isDiverged() ? 0 : gateway.leadingTerm();
+        if (leading != term || !settings.equals(lastSettings)) {
+            disconnect();
+            term = leading;
+            lastSettings = settings;
+            failuresInARow = 0;
+            retryNanos = System.nanoTime();
+            pruner.runSoon();
+        }
+        if (term == 0 || System.nanoTime() - retryNanos < 0) {
+            return;
+        }
+        state.update(
+                term,
+                status ->
+                        status.url().equals(settings.url())
+                                ? status
+                                : status.withUrl(settings.url()));
+        if (settings.url().isEmpty()) {
+            return;
+        }
+        try {
+            archive(settings, monitor);
+        } catch (IOException | RuntimeException | LinkageError e) {
+            disconnect();
+            monitor.transferred(0);
+            recordFailure(settings, e);
+            return;
+        }
+        failuresInARow = 0;
+        if (!state.status().failures().problem().isEmpty()) {
+            state.update(term, status -> status.with(status.failures().resolved()));
+            LOG.info("archiving works again");
+        }
+    }
+
+    /// Prunes before it ships, because a full archive may need the space.
+    private void archive(ArchiveSettings settings, TransferMonitor monitor) throws IOException {
+        if (connection == null) {
+            connection = connect(settings);
+        }
+        var shipper = connection.shipper;
+        var scheduler = connection.scheduler;
+        if (scheduler.collectResult(shipper.archivedIndex())) {
+            shipper.shipSoon();
+            pruner.runSoon();
+        }
+        // A base backup in progress reuses files that no manifest may list.
+        boolean isPruning =
+                !state.status().backup().isPending()
+                        && pruner.step(connection.timeline, term, settings, monitor);
+        if (!shipper.shipIfDue(settings, monitor)) {
+            scheduler.reviewAfterGap();
+        }
+        if (!isPruning) {
+            scheduler.requestIfDue(settings, shipper.archivedIndex());
+        }
+    }
+
+    private Connection connect(ArchiveSettings settings) throws IOException {
+        var files = ArchiveFiles.open(settings.url(), access);
+        try {
+            var timeline = openTimeline(files);
+            return new Connection(
+                    timeline,
+                    new LogShipper(gateway, log, state, timeline, term),
+                    new BackupScheduler(gateway, state, timeline, term));
+        } catch (IOException | RuntimeException e) {
+            files.close();
+            throw e;
+        }
+    }
+
+    /// Returns the cluster's timeline. Begins another only if the URL is new, or if no member can
+    /// use the old one because the archive was emptied or the key was changed.
+    private Timeline openTimeline(ArchiveFiles files) throws IOException {
+        var status = state.status();
+        var timeline = new Timeline(files, status.timeline());
+        var obstacle =
+                status.timeline().isEmpty()
+                        ? "there is none yet"
+                        : MemberArchiver.obstacle(timeline, status.isOpen());
+        if (obstacle == null && status.isOpen()) {
+            return timeline;
+        }
+        if (obstacle != null) {
+            if (status.isOpen() && !areOthersLockedOut(status)) {
+                throw new IOException(obstacle);
+            }
+            state.proveLeadership(term);
+            timeline = Timeline.create(files, gateway.clusterId(), access.isTrial());
+            LOG.info("begins the timeline {}: {}", files.url(timeline.name()), obstacle);
+        }
+        var name = timeline.name();
+        state.update(term, now -> now.opened(name, gateway.store().position().index()));
+        return timeline;
+    }
+
+    private boolean areOthersLockedOut(ArchiveStatus status) {
+        var self = gateway.status().self();
+        return gateway.membership().members().stream()
+                .allMatch(member ->
+                        member.id().equals(self)
+                                || state.report(member.id(), status.timeline()).isLockedOut());
+    }
+
+    private void recordFailure(ArchiveSettings settings, Throwable failure) throws IOException {
+        long backoff = Duration.ofMillis(250L << Math.min(failuresInARow++, 6)).toNanos();
+        retryNanos =
+                System.nanoTime()
+                        + Math.min(backoff, settings.timeoutAtMost(BACKOFF_MAX).toNanos());
+        // A leader that has lost its majority fails too, which is not the archive's fault.
+        state.proveLeadership(term);
+        var problem = ArchiveTask.describe(failure);
+        if (failuresInARow == 1) {
+            LOG.warn(
+                    "archiving to {} fails: {}",
+                    settings.url(),
+                    problem,
+                    failure instanceof IOException ? null : failure);
+        }
+        state.update(
+                term,
+                status ->
+                        status.with(
+                                status.failures()
+                                        .plus("log after index " + status.log().index(), problem)));
+    }
+
+    @Override
+    public void disconnect() {
+        if (connection != null) {
+            connection.timeline.files().close();
+            connection = null;
+        }
+        pruner.abandon();
+    }
+}

@@ -1,0 +1,164 @@
+package dev.mainstay.server.archive;
+
+import dev.mainstay.server.archive.store.ArchiveFiles;
+import dev.mainstay.server.archive.timeline.Timeline;
+import dev.mainstay.server.config.ArchiveAccess;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.plan.Statistics;
+import dev.mainstay.sql.service.ArchiveService;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/// Implements SQL's view of the archive. Thread-safe.
+final class NodeArchiveService implements ArchiveService {
+    private static final long EPOCH_MICROS = 946_684_800_000_000L;
+    private static final long LISTING_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+    /// Bounds the threads that an archive that hangs can keep.
+    private final Semaphore listings = new Semaphore(8);
+
+    private final Gateway gateway;
+    private final ArchiveState state;
+    private final ArchiveAccess access;
+
+    NodeArchiveService(Gateway gateway, ArchiveState state, ArchiveAccess access) {
+        this.gateway = gateway;
+        this.state = state;
+        this.access = access;
+    }
+
+    @Override
+    public Statistics statistics() {
+        var status = state.status();
+        var log = status.log();
+        var failures = status.failures();
+        return new Statistics(
+                log.count(),
+                log.count() == 0 ? null : log.last(),
+                moment(log.micros()),
+                failures.count(),
+                failures.count() == 0 ? null : failures.last(),
+                moment(failures.micros()));
+    }
+
+    private static @Nullable Long moment(long micros) {
+        return micros == 0 ? null : (Long) (micros - EPOCH_MICROS);
+    }
+
+    @Override
+    public List<String> problems() {
+        var status = state.status();
+        if (status.url().isEmpty()) {
+            return List.of();
+        }
+        if (!status.failures().problem().isEmpty()) {
+            return List.of("archiving fails: " + status.failures().problem());
+        }
+        var problems = new ArrayList<String>();
+        for (var member : gateway.membership().members()) {
+            var problem = state.report(member.id(), status.timeline()).problem();
+            if (!problem.isEmpty()) {
+                problems.add(
+                        "%s cannot use the archive: %s".formatted(member.id().name(), problem));
+            }
+        }
+        if (!status.backup().problem().isEmpty()) {
+            problems.add(status.backup().problem());
+        }
+        if (status.log().gapAfter() != ArchiveStatus.NO_GAP) {
+            problems.add("the archive has a gap until its next base backup is complete");
+        }
+        return problems;
+    }
+
+    /// Lists the archive on a thread of its own, so that the statement can be canceled.
+    @Override
+    public List<Window> windows() throws IOException {
+        var status = state.status();
+        if (!status.isOpen()) {
+            return List.of();
+        }
+        var listing =
+                new FutureTask<>(() -> {
+                    try {
+                        return list(status);
+                    } finally {
+                        listings.release();
+                    }
+                });
+        boolean isStarted = false;
+        for (long begin = System.nanoTime(); System.nanoTime() - begin < LISTING_NANOS_MAX; ) {
+            Interrupts.check();
+            if (!isStarted && listings.tryAcquire()) {
+                isStarted = true;
+                Thread.ofPlatform().daemon().name("archive-listing").start(listing);
+            }
+            try {
+                return listing.get(20, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException _) {
+                // The loop checks for a cancel request, and waits again.
+            } catch (ExecutionException e) {
+                throw new IOException(
+                        ArchiveTask.describe(Objects.requireNonNullElse(e.getCause(), e)), e);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                break;
+            }
+        }
+        throw new IOException("it does not answer");
+    }
+
+    private List<Window> list(ArchiveStatus status) throws IOException {
+        try (var files = ArchiveFiles.open(status.url(), access)) {
+            var timeline = new Timeline(files, status.timeline());
+            timeline.checkAccess();
+            return timeline.list().windows().reversed().stream()
+                    .map(window ->
+                            new Window(
+                                    window.oldest().micros() - EPOCH_MICROS,
+                                    window.newest().micros() - EPOCH_MICROS,
+                                    window.oldest().lsn(),
+                                    window.newest().lsn(),
+                                    window.backups().size(),
+                                    window.backups().getLast().at().micros() - EPOCH_MICROS,
+                                    timeline.name()))
+                    .toList();
+        }
+    }
+
+    @Override
+    public long switchSegment() {
+        try {
+            return state.requestSwitch();
+        } catch (IOException e) {
+            throw unconfirmed(e);
+        }
+    }
+
+    @Override
+    public long createRestorePoint(String name) {
+        try {
+            long lsn = state.requestSwitch();
+            state.addPoint(lsn, name);
+            return lsn;
+        } catch (IOException e) {
+            throw unconfirmed(e);
+        }
+    }
+
+    private static SqlException unconfirmed(IOException e) {
+        return new SqlException(SqlState.CANNOT_CONNECT_NOW, "could not reach the archiver")
+                .withDetail(String.valueOf(e.getMessage()));
+    }
+}

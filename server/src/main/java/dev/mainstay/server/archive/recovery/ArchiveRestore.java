@@ -1,0 +1,100 @@
+package dev.mainstay.server.archive.recovery;
+
+import dev.mainstay.server.archive.store.DamagedFileException;
+import dev.mainstay.server.archive.timeline.BackupManifest;
+import dev.mainstay.server.archive.timeline.LogPoint;
+import dev.mainstay.server.archive.timeline.LogSegment;
+import dev.mainstay.server.archive.timeline.StateDigest;
+import dev.mainstay.server.archive.timeline.Timeline;
+import dev.mainstay.server.backup.InitialState;
+import dev.mainstay.server.backup.StateImage;
+import dev.mainstay.statemachine.storage.StorageFailure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+
+/// Builds the state that a [RecoveryPlan] leads to, as the start of a new cluster.
+public final class ArchiveRestore implements InitialState {
+    private final RecoveryPlan plan;
+    private final Timeline timeline;
+    private final BackupManifest manifest;
+    private final RecoveryProgress progress;
+    private final long backupBytes;
+    private final long logBytes;
+
+    private ArchiveRestore(RecoveryPlan plan, RecoveryProgress progress) throws IOException {
+        this.plan = plan;
+        this.progress = progress;
+        timeline = plan.timeline();
+        manifest = timeline.read(plan.backup());
+        backupBytes = storedBytes(timeline, manifest);
+        logBytes = plan.segments().stream().mapToLong(LogSegment::bytes).sum();
+    }
+
+    /// Reads every file of the plan, and throws with the name of the first that is damaged.
+    public static ArchiveRestore checked(RecoveryPlan plan, RecoveryProgress progress)
+            throws IOException {
+        var restore = new ArchiveRestore(plan, progress);
+        restore.checkFiles();
+        return restore;
+    }
+
+    /// Returns the stored size of a base backup, and throws if one of its files is missing.
+    static long storedBytes(Timeline timeline, BackupManifest manifest) throws IOException {
+        var sizes = timeline.contents();
+        long sum = 0;
+        for (var file : manifest.files()) {
+            var size = sizes.get(file.hash());
+            if (size == null) {
+                throw new DamagedFileException(
+                        timeline.files().url(timeline.path(file.storedName())), "it is missing");
+            }
+            sum += size;
+        }
+        return sum;
+    }
+
+    private void checkFiles() throws IOException {
+        var monitor = progress.begin("checking the files", backupBytes + logBytes);
+        for (var file : manifest.files()) {
+            timeline.files().check(timeline.path(file.storedName()), monitor);
+        }
+        for (var segment : plan.segments()) {
+            timeline.files().check(timeline.path(segment.name()), monitor);
+        }
+        progress.say(
+                "the base backup of %s and %d log segments are whole"
+                        .formatted(
+                                LogPoint.timeText(plan.backup().at().micros()),
+                                plan.segments().size()));
+    }
+
+    @Override
+    public void writeTo(Path image) throws IOException {
+        timeline.download(manifest, image, progress.begin("fetching the base backup", backupBytes));
+        StateDigest reached;
+        try {
+            try (var replay = new LogReplay(timeline, image)) {
+                replay.expect(manifest.digest(), plan.backup().name());
+                long begin = System.nanoTime();
+                replay.replay(
+                        plan.segments(),
+                        plan.target(),
+                        progress.begin("replaying the log", logBytes));
+                progress.say(replay.describeSpeed(System.nanoTime() - begin));
+            }
+            try (var store = StateImage.openReadOnly(image)) {
+                reached = StateDigest.of(store);
+            }
+        } catch (StorageFailure e) {
+            throw new IOException("cannot restore into " + image + ": " + e.getMessage(), e);
+        }
+        var _ = StateImage.prepareNewCluster(image);
+        progress.say(
+                "restored the state of %s: revision %d, digest %s"
+                        .formatted(
+                                reached.point(),
+                                reached.position().revision(),
+                                HexFormat.of().toHexDigits(reached.state())));
+    }
+}

@@ -1,0 +1,175 @@
+package dev.mainstay.server.archive.recovery;
+
+import dev.mainstay.server.archive.recovery.RecoveryTarget.Kind;
+import dev.mainstay.server.archive.store.ArchiveFiles;
+import dev.mainstay.server.archive.timeline.BaseBackup;
+import dev.mainstay.server.archive.timeline.LogPoint;
+import dev.mainstay.server.archive.timeline.LogSegment;
+import dev.mainstay.server.archive.timeline.RecoveryWindow;
+import dev.mainstay.server.archive.timeline.RestorePoint;
+import dev.mainstay.server.archive.timeline.Timeline;
+import dev.mainstay.server.archive.timeline.TimelineChoice;
+import dev.mainstay.server.archive.timeline.TimelineListing;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The files that lead to a target: a base backup, and the segments after it.
+///
+/// @param target a time, an LSN or an index
+public record RecoveryPlan(
+        Timeline timeline, BaseBackup backup, List<LogSegment> segments, RecoveryTarget target) {
+    public RecoveryPlan {
+        segments = List.copyOf(segments);
+    }
+
+    /// Plans a restore from the names of the archive's files.
+    ///
+    /// @param timelinePrefix see [TimelineChoice#candidates]
+    /// @throws IOException if no timeline has the target, or if several have it
+    public static RecoveryPlan of(
+            ArchiveFiles files,
+            @Nullable String timelinePrefix,
+            RecoveryTarget target,
+            RecoveryProgress progress)
+            throws IOException {
+        var candidates = TimelineChoice.candidates(files, timelinePrefix);
+        if (candidates.size() == 1) {
+            // With a wrong key, a restore point would seem to be missing.
+            candidates.getFirst().checkAccess();
+        }
+        var plans = new ArrayList<RecoveryPlan>();
+        for (var timeline : candidates) {
+            var plan = within(timeline, target, progress);
+            if (plan != null) {
+                plans.add(plan);
+            }
+        }
+        if (plans.isEmpty()) {
+            var problem =
+                    target.kind() == Kind.NAME
+                            ? " is not in the recovery window; the archive has:"
+                            : " is outside the recovery window; the archive has:";
+            throw new IOException(
+                    target
+                            + problem
+                            + TimelineChoice.describe(TimelineChoice.restorable(files))
+                            + losses(candidates));
+        }
+        var chosen = TimelineChoice.only(plans.stream().map(RecoveryPlan::timeline).toList());
+        chosen.checkAccess();
+        var others =
+                TimelineChoice.restorable(files).stream()
+                        .map(Timeline::name)
+                        .filter(name -> !name.equals(chosen.name()))
+                        .toList();
+        if (!others.isEmpty()) {
+            progress.say(
+                    "takes the timeline %s; --timeline can name another: %s"
+                            .formatted(chosen.name(), String.join(", ", others)));
+        }
+        var plan = plans.getFirst();
+        if (target.kind() == Kind.NEWEST) {
+            plan.requireEndOfLog(progress);
+        }
+        return plan;
+    }
+
+    private static @Nullable RecoveryPlan within(
+            Timeline timeline, RecoveryTarget asked, RecoveryProgress progress) throws IOException {
+        var listing = timeline.list();
+        var windows = listing.windows();
+        var target =
+                switch (asked.kind()) {
+                    case TIME, LSN, INDEX -> asked;
+                    case NEWEST -> RecoveryTarget.ofIndex(windows.getLast().newest().index());
+                    case NAME -> resolve(timeline, asked.name(), progress);
+                };
+        for (var window : windows.reversed()) {
+            if (target != null && target.isIn(window)) {
+                return within(timeline, listing, window, target);
+            }
+        }
+        return null;
+    }
+
+    private static RecoveryPlan within(
+            Timeline timeline,
+            TimelineListing listing,
+            RecoveryWindow window,
+            RecoveryTarget target) {
+        var backup =
+                window.backups().stream()
+                        .filter(found -> target.measure(found.at()) <= target.value())
+                        .toList()
+                        .getLast();
+        var segments = new ArrayList<LogSegment>();
+        var reached = backup.at();
+        for (var segment : listing.chainAfter(reached.index())) {
+            if (target.measure(reached) >= target.value()) {
+                break;
+            }
+            segments.add(segment);
+            reached = segment.end();
+        }
+        return new RecoveryPlan(timeline, backup, segments, target);
+    }
+
+    /// Returns the LSN of the newest restore point with this name, or null if there is none.
+    private static @Nullable RecoveryTarget resolve(
+            Timeline timeline, String name, RecoveryProgress progress) throws IOException {
+        var hash = timeline.hashOf(name);
+        var lsns =
+                timeline.restorePoints().stream()
+                        .filter(point -> point.nameHash().equals(hash))
+                        .map(RestorePoint::lsn)
+                        .toList();
+        if (lsns.size() > 1) {
+            progress.say(
+                    "%d restore points are named \"%s\": takes the newest, at LSN %s; the one before is at %s"
+                            .formatted(
+                                    lsns.size(),
+                                    name,
+                                    LogPoint.lsnText(lsns.getLast()),
+                                    LogPoint.lsnText(lsns.get(lsns.size() - 2))));
+        }
+        return lsns.isEmpty() ? null : new RecoveryTarget(Kind.LSN, lsns.getLast(), "");
+    }
+
+    /// Refuses to pass off an older state as the newest because a file is missing.
+    private void requireEndOfLog(RecoveryProgress progress) throws IOException {
+        var listing = timeline.list();
+        var window = listing.windows().getLast();
+        var lost = listing.lostAfter(window);
+        if (lost != null) {
+            throw new IOException(
+                    "%s; the last state before them is --target-lsn %s"
+                            .formatted(
+                                    describeLoss(timeline, lost),
+                                    LogPoint.lsnText(window.newest().lsn())));
+        }
+        if (listing.gaps().stream().anyMatch(gap -> gap.last() > window.newest().index())) {
+            progress.say(
+                    "the cluster went on after this state, but the archive has a gap there and no"
+                            + " later base backup");
+        }
+    }
+
+    private static String losses(List<Timeline> timelines) throws IOException {
+        var text = new StringBuilder();
+        for (var timeline : timelines) {
+            var listing = timeline.list();
+            for (var window : listing.windows()) {
+                var lost = listing.lostAfter(window);
+                text.append(lost == null ? "" : "\n" + describeLoss(timeline, lost));
+            }
+        }
+        return text.toString();
+    }
+
+    static String describeLoss(Timeline timeline, TimelineListing.Gap lost) {
+        return "the archive is damaged: the log entries %d to %d are missing from %s"
+                .formatted(lost.first(), lost.last(), timeline.files().url(timeline.path("log")));
+    }
+}

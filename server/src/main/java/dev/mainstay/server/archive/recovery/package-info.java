@@ -1,0 +1,10 @@
+/// Point-in-time recovery, in the process of a command.
+///
+/// - [RecoveryPlan] chooses the files that lead to a [RecoveryTarget], and [ArchiveRestore] checks
+///   them and builds the state.
+/// - [ArchiveVerification] proves that a whole timeline restores.
+/// - Both apply the log with [LogReplay], and report to a [RecoveryProgress].
+@NullMarked
+package dev.mainstay.server.archive.recovery;
+
+import org.jspecify.annotations.NullMarked;

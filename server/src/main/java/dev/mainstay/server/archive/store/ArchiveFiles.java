@@ -1,0 +1,151 @@
+package dev.mainstay.server.archive.store;
+
+import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
+import com.google.common.hash.Funnels;
+import com.google.common.hash.Hashing;
+import dev.mainstay.server.config.ArchiveAccess;
+import dev.mainstay.sql.setting.ArchiveUrl;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The files of an archive: compressed with Zstandard, checksummed, and encrypted if the node has a
+/// key. Files are streamed, so memory does not depend on their size. Thread-safe.
+public final class ArchiveFiles implements AutoCloseable {
+    /// The fastest regular level, because the leader compresses the log beside its other work.
+    private static final int COMPRESSION_LEVEL = 1;
+
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final ArchiveUrl url;
+    private final ObjectStore store;
+    private final @Nullable ArchiveKey key;
+
+    /// Produces the bytes of a file.
+    public interface Content {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /// A file was written with another key than this node's, or only one of the two has a key.
+    public static final class WrongKeyException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        WrongKeyException(String message) {
+            super(message);
+        }
+    }
+
+    private ArchiveFiles(ArchiveUrl url, ObjectStore store, @Nullable ArchiveKey key) {
+        this.url = url;
+        this.store = store;
+        this.key = key;
+    }
+
+    /// Prepares the access to an archive, without contacting it.
+    public static ArchiveFiles open(String url, ArchiveAccess access) throws IOException {
+        ArchiveUrl parsed;
+        try {
+            parsed = ArchiveUrl.parse(url);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        var key = access.keyFile() == null ? null : ArchiveKey.read(access.keyFile());
+        var store =
+                parsed.bucket() == null
+                        ? new DirectoryStore(Path.of(parsed.path()))
+                        : S3Store.open(parsed.bucket(), parsed.path(), access, System.getenv());
+        return new ArchiveFiles(parsed, store, key);
+    }
+
+    public String url() {
+        return url.toString();
+    }
+
+    public String url(String name) {
+        return url + "/" + name;
+    }
+
+    /// Writes a file durably. Readers see all of the file or nothing.
+    public void write(String name, Content content) throws IOException {
+        store.put(
+                name,
+                stored -> {
+                    var chunks = new ChunkOutput(stored, key, name);
+                    try (var out =
+                            new BufferedOutputStream(
+                                    new ZstdOutputStreamNoFinalizer(chunks, COMPRESSION_LEVEL)
+                                            .setChecksum(true),
+                                    BUFFER_BYTES)) {
+                        content.writeTo(out);
+                    }
+                    chunks.finish();
+                });
+    }
+
+    /// Opens a file. `monitor` hears of the stored bytes, as [#list] counts them.
+    ///
+    /// @throws NoSuchFileException if there is no such file
+    public InputStream read(String name, TransferMonitor monitor) throws IOException {
+        return new BufferedInputStream(
+                new ZstdInputStreamNoFinalizer(chunks(name, monitor)), BUFFER_BYTES);
+    }
+
+    /// Reads a whole file, and throws if it is damaged.
+    public void check(String name, TransferMonitor monitor) throws IOException {
+        try (var in = chunks(name, monitor)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+    }
+
+    private ChunkInput chunks(String name, TransferMonitor monitor) throws IOException {
+        var stored = store.get(name);
+        try {
+            return new ChunkInput(stored, key, name, url(name), monitor);
+        } catch (IOException e) {
+            stored.close();
+            throw e;
+        }
+    }
+
+    /// Returns a name that depends only on the content. With a key, the name does not let anybody
+    /// confirm a guess of the content.
+    public String nameOf(Content content) throws IOException {
+        var hash =
+                (key == null ? Hashing.sha256() : Hashing.hmacSha256(key.derive("name")))
+                        .newHasher();
+        content.writeTo(Funnels.asOutputStream(hash));
+        return hash.hash().toString();
+    }
+
+    /// Returns the stored sizes of a folder's files whose names sort after `after`, in order.
+    public Map<String, Long> list(String folder, String after) throws IOException {
+        return store.list(folder, after);
+    }
+
+    /// Returns the names of the top folders, and throws if the archive does not exist.
+    public List<String> folders() throws IOException {
+        return store.folders();
+    }
+
+    /// Deletes a file, if it exists.
+    public void delete(String name) throws IOException {
+        store.delete(name);
+    }
+
+    /// Deletes what writers that died more than a day ago have left below a top folder.
+    public void deleteUnfinished(String folder) throws IOException {
+        store.deleteUnfinished(folder);
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

@@ -1,0 +1,149 @@
+package dev.mainstay.server.archive.store;
+
+import dev.mainstay.consensus.DurableFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/// An [ObjectStore] in a directory. A file is written under a temporary name, synced, and renamed.
+final class DirectoryStore implements ObjectStore {
+    /// The folder of unfinished files, within each top folder.
+    private static final String UNFINISHED = "tmp";
+
+    private final Path root;
+
+    DirectoryStore(Path root) {
+        this.root = root;
+    }
+
+    @Override
+    public void put(String name, ArchiveFiles.Content content) throws IOException {
+        var target = root.resolve(name);
+        var folder = Objects.requireNonNull(target.getParent());
+        var unfinished = root.resolve(name.substring(0, name.indexOf('/'))).resolve(UNFINISHED);
+        create(unfinished);
+        create(folder);
+        var temporary = Files.createTempFile(unfinished, "", "");
+        try {
+            try (var file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+                content.writeTo(new SteadyOutput(file));
+                file.force(true);
+            }
+            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.syncDirectory(folder);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    private static void create(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            var parent = Objects.requireNonNull(folder.getParent());
+            create(parent);
+            Files.createDirectories(folder);
+            DurableFiles.syncDirectory(parent);
+        }
+    }
+
+    @Override
+    public InputStream get(String name) throws IOException {
+        return Files.newInputStream(root.resolve(name));
+    }
+
+    @Override
+    public Map<String, Long> list(String folder, String after) throws IOException {
+        var sizes = new TreeMap<String, Long>();
+        try (var files = Files.newDirectoryStream(root.resolve(folder))) {
+            for (var file : files) {
+                var name = file.getFileName().toString();
+                if (name.compareTo(after) > 0) {
+                    addSize(sizes, name, file);
+                }
+            }
+        } catch (NoSuchFileException _) {
+            // Folders are created with their first file.
+        }
+        return sizes;
+    }
+
+    private static void addSize(Map<String, Long> sizes, String name, Path file)
+            throws IOException {
+        try {
+            sizes.put(name, Files.size(file));
+        } catch (NoSuchFileException _) {
+            // The file was pruned during the listing.
+        }
+    }
+
+    @Override
+    public List<String> folders() throws IOException {
+        if (!Files.isDirectory(root)) {
+            throw new IOException("there is no directory " + root);
+        }
+        try (var files = Files.list(root)) {
+            return files.filter(Files::isDirectory)
+                    .map(file -> file.getFileName().toString())
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        Files.deleteIfExists(root.resolve(name));
+    }
+
+    @Override
+    public void deleteUnfinished(String folder) throws IOException {
+        var limit = Instant.now().minus(Duration.ofDays(1));
+        var unfinished = folder + "/" + UNFINISHED;
+        for (var name : list(unfinished, "").keySet()) {
+            var file = root.resolve(unfinished).resolve(name);
+            try {
+                if (Files.getLastModifiedTime(file).toInstant().isBefore(limit)) {
+                    Files.delete(file);
+                }
+            } catch (NoSuchFileException _) {
+                // The file's writer has just finished.
+            }
+        }
+    }
+
+    @Override
+    public void close() {}
+
+    /// Appends to a file with [DurableFiles#writeSteadily], because the archive may share a disk
+    /// with the Raft log.
+    private static final class SteadyOutput extends OutputStream {
+        private final FileChannel file;
+        private long size;
+
+        SteadyOutput(FileChannel file) {
+            this.file = file;
+        }
+
+        @Override
+        public void write(int b) throws IOException {
+            write(new byte[] {(byte) b}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            DurableFiles.writeSteadily(file, ByteBuffer.wrap(bytes, offset, length), size);
+            size += length;
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package dev.mainstay.server.archive.store;
+
+import dev.mainstay.server.config.ArchiveAccess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/// Builds an S3 client from a node's settings and the AWS environment variables.
+///
+/// The region, the credentials and the defaults mode are always given, because the SDK would
+/// otherwise ask the instance metadata address for them.
+final class S3Connection {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+
+    /// Also bounds a request whose peer has stopped reading, which no socket timeout notices.
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(5);
+
+    private static final String KEY_ID = "AWS_ACCESS_KEY_ID";
+    private static final String SECRET = "AWS_SECRET_ACCESS_KEY";
+    private static final String TOKEN = "AWS_SESSION_TOKEN";
+
+    private S3Connection() {}
+
+    static S3Client open(ArchiveAccess access, Map<String, String> environment) throws IOException {
+        var _ = credentials(access, environment);
+        var region =
+                first(
+                        access.region(),
+                        environment.get("AWS_REGION"),
+                        environment.get("AWS_DEFAULT_REGION"));
+        var endpoint =
+                first(
+                        access.endpoint(),
+                        environment.get("AWS_ENDPOINT_URL_S3"),
+                        environment.get("AWS_ENDPOINT_URL"));
+        var builder =
+                S3Client.builder()
+                        .defaultsMode(DefaultsMode.STANDARD)
+                        .region(Region.of(region == null ? "us-east-1" : region))
+                        .credentialsProvider(() -> currentCredentials(access, environment))
+                        .forcePathStyle(
+                                Objects.requireNonNullElse(access.isPathStyle(), endpoint != null))
+                        // Many servers that speak S3 lack these checksums, and our files have their
+                        // own.
+                        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                        .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                        .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
+                        .overrideConfiguration(
+                                calls -> calls.apiCallAttemptTimeout(ATTEMPT_TIMEOUT))
+                        .httpClientBuilder(
+                                UrlConnectionHttpClient.builder()
+                                        .connectionTimeout(CONNECT_TIMEOUT)
+                                        .socketTimeout(READ_TIMEOUT));
+        if (endpoint != null) {
+            builder.endpointOverride(endpoint(endpoint));
+        }
+        return builder.build();
+    }
+
+    private static URI endpoint(String text) throws IOException {
+        if (!text.matches(ArchiveAccess.ENDPOINT)) {
+            throw new IOException(
+                    "the S3 endpoint must be http://HOST:PORT or https://HOST:PORT, without"
+                            + " credentials");
+        }
+        return URI.create(text);
+    }
+
+    private static @Nullable String first(@Nullable String... values) {
+        for (var value : values) {
+            if (value != null && !value.isEmpty()) {
+                return value;
+            }
+        }
+        return null;
+    }
+
+    /// Reads the credentials for each request, so that they can be rotated without a restart.
+    private static AwsCredentials currentCredentials(
+            ArchiveAccess access, Map<String, String> environment) {
+        try {
+            return credentials(access, environment);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static AwsCredentials credentials(ArchiveAccess access, Map<String, String> environment)
+            throws IOException {
+        var file = access.credentialsFile();
+        var values = file == null ? environment : readCredentials(file);
+        var id = first(values.get(KEY_ID));
+        var secret = first(values.get(SECRET));
+        if (id == null || secret == null) {
+            throw new IOException(
+                    file == null
+                            ? "there are no credentials for S3: set archive.s3.credentials_file, or %s and %s"
+                                    .formatted(KEY_ID, SECRET)
+                            : file + " must set aws_access_key_id and aws_secret_access_key");
+        }
+        var token = first(values.get(TOKEN));
+        return token == null
+                ? AwsBasicCredentials.create(id, secret)
+                : AwsSessionCredentials.create(id, secret, token);
+    }
+
+    /// Returns the `name = value` lines of the profile `default`, or before any profile, with the
+    /// names in upper case.
+    private static Map<String, String> readCredentials(Path file) throws IOException {
+        var values = new HashMap<String, String>();
+        boolean isDefault = true;
+        for (var line : Files.readAllLines(file)) {
+            int equals = line.indexOf('=');
+            if (line.strip().startsWith("[")) {
+                isDefault = line.strip().equals("[default]");
+            } else if (isDefault && equals > 0) {
+                values.put(
+                        line.substring(0, equals).strip().toUpperCase(Locale.ROOT),
+                        line.substring(equals + 1).strip());
+            }
+        }
+        return values;
+    }
+}

@@ -1,0 +1,150 @@
+package dev.mainstay.server.archive.store;
+
+import dev.mainstay.server.config.ArchiveAccess;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/// An [ObjectStore] below a prefix of an S3 bucket.
+final class S3Store implements ObjectStore {
+    private final S3Client client;
+    private final String bucket;
+
+    /// Empty, or ends with a slash.
+    private final String prefix;
+
+    private interface Request<T> {
+        T send() throws IOException;
+    }
+
+    private S3Store(S3Client client, String bucket, String prefix) {
+        this.client = client;
+        this.bucket = bucket;
+        this.prefix = prefix.isEmpty() ? "" : prefix + "/";
+    }
+
+    static ObjectStore open(
+            String bucket, String prefix, ArchiveAccess access, Map<String, String> environment)
+            throws IOException {
+        return new S3Store(S3Connection.open(access, environment), bucket, prefix);
+    }
+
+    @Override
+    public void put(String name, ArchiveFiles.Content content) throws IOException {
+        var _ =
+                send(
+                        name,
+                        () -> {
+                            try (var upload = new S3Upload(client, bucket, prefix + name)) {
+                                content.writeTo(upload);
+                                upload.finish();
+                                return name;
+                            }
+                        });
+    }
+
+    @Override
+    public InputStream get(String name) throws IOException {
+        return send(name, () -> client.getObject(get -> get.bucket(bucket).key(prefix + name)));
+    }
+
+    @Override
+    public Map<String, Long> list(String folder, String after) throws IOException {
+        var start = prefix + folder + "/";
+        return send(
+                folder,
+                () -> {
+                    var sizes = new TreeMap<String, Long>();
+                    client.listObjectsV2Paginator(list ->
+                                    list.bucket(bucket)
+                                            .prefix(start)
+                                            .startAfter(after.isEmpty() ? null : start + after))
+                            .contents()
+                            .forEach(object ->
+                                    sizes.put(
+                                            object.key().substring(start.length()), object.size()));
+                    return sizes;
+                });
+    }
+
+    @Override
+    public List<String> folders() throws IOException {
+        return send(
+                "",
+                () ->
+                        client
+                                .listObjectsV2Paginator(
+                                        list -> list.bucket(bucket).prefix(prefix).delimiter("/"))
+                                .commonPrefixes()
+                                .stream()
+                                .map(folder ->
+                                        folder.prefix().substring(prefix.length()).replace("/", ""))
+                                .toList());
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        var _ =
+                send(
+                        name,
+                        () ->
+                                client.deleteObject(
+                                        delete -> delete.bucket(bucket).key(prefix + name)));
+    }
+
+    @Override
+    public void deleteUnfinished(String folder) throws IOException {
+        var limit = Instant.now().minus(Duration.ofDays(1));
+        var start = prefix + folder + "/";
+        try {
+            for (var upload :
+                    client.listMultipartUploads(list -> list.bucket(bucket).prefix(start))
+                            .uploads()) {
+                if (upload.key().startsWith(start) && upload.initiated().isBefore(limit)) {
+                    client.abortMultipartUpload(abort ->
+                            abort.bucket(bucket).key(upload.key()).uploadId(upload.uploadId()));
+                }
+            }
+        } catch (SdkException _) {
+            // Not every server and policy allows these requests, and a lifecycle rule does the
+            // same.
+        }
+    }
+
+    /// Translates the SDK's exceptions. A server's own message is left out, because it may quote
+    /// the access key.
+    private <T> T send(String name, Request<T> request) throws IOException {
+        var url = "s3://" + bucket + "/" + prefix + name;
+        try {
+            return request.send();
+        } catch (NoSuchKeyException _) {
+            throw new NoSuchFileException(url);
+        } catch (S3Exception e) {
+            var code = e.awsErrorDetails() == null ? null : e.awsErrorDetails().errorCode();
+            throw new IOException(
+                    "%s: the server answers %d %s"
+                            .formatted(url, e.statusCode(), Objects.toString(code, ""))
+                            .strip());
+        } catch (SdkException e) {
+            throw new IOException(url + ": " + e.getMessage(), e);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

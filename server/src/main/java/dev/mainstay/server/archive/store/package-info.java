@@ -1,0 +1,11 @@
+/// Stores an archive's files, without knowing what they mean.
+///
+/// - [ArchiveFiles] is the entry point: it compresses files, and protects them by [ChunkCipher],
+///   [ChunkOutput] and [ChunkInput], with an [ArchiveKey] if there is one.
+/// - [ObjectStore] is where the bytes go: a [DirectoryStore], or an [S3Store] with its [S3Upload]
+///   and [S3Connection].
+/// - [TransferMonitor] observes long transfers, and [DamagedFileException] names a bad file.
+@NullMarked
+package dev.mainstay.server.archive.store;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,49 @@
+package dev.mainstay.server.backup;
+
+import dev.mainstay.consensus.DurableFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/// The data with which a new cluster begins.
+public interface InitialState {
+
+    /// Throws if the source of the data is damaged, before anything is written.
+    default void check() throws IOException {}
+
+    /// Writes the state into the directory `image`, which does not exist yet.
+    void writeTo(Path image) throws IOException;
+
+    /// Returns the state in a file that [BackupSource] reads.
+    static InitialState ofBackup(Path file) {
+        return new InitialState() {
+            @Override
+            public void check() throws IOException {
+                var _ = BackupSource.check(file);
+            }
+
+            @Override
+            public void writeTo(Path image) throws IOException {
+                var _ = BackupSource.restore(file, image);
+            }
+        };
+    }
+
+    /// Returns a copy of the state that another member of the new cluster has got.
+    static InitialState copyOf(Path state) {
+        return image -> {
+            Files.createDirectories(image);
+            try (var files = Files.list(state)) {
+                for (var file : files.toList()) {
+                    var copy = Files.copy(file, image.resolve(file.getFileName()));
+                    try (var channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
+                        channel.force(true);
+                    }
+                }
+            }
+            DurableFiles.syncDirectory(image);
+        };
+    }
+}
