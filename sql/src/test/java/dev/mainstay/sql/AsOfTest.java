@@ -209,11 +209,14 @@ class AsOfTest {
                 "create role gone; create role late; create role owner; create role heir; grant"
                         + " select on t to gone");
         run("create table d (a int); alter table d owner to owner; grant select on d to late");
+        run("create view wide as select k from t");
         run("create function f() returns int security definer language sql as 'select 1'");
         var point = now();
         run("revoke select on t from gone; grant select (k) on t to late");
         run("alter table d owner to heir");
         run("drop table d; drop function f");
+        run("create or replace view wide as select k from t where k = 1");
+        run("grant select on wide to late");
 
         for (var isSession : List.of(false, true)) {
             var then = isSession ? "" : " for system_time as of " + point;
@@ -226,7 +229,9 @@ class AsOfTest {
             assertThat(as("heir", "select count(*) from d" + then)).isEqualTo("0");
         }
         assertThat(as("late", "select f()")).startsWith("! 42501");
-        assertThat(ask("select relacl from pg_class where relname = 'd'")).contains("late=r");
+        assertThat(as("late", "table wide")).startsWith("! 42501");
+        assertThat(ask("select relacl from pg_class where relname = 'd'"))
+                .isEqualTo("{heir=arwdDxt/heir,late=r/heir}");
     }
 
     private String as(String role, String sql) {

@@ -71,6 +71,21 @@ class RetentionTest {
         var _ = target.apply(target.position().index() + 1, 1, NOW_MICROS, commands, _ -> false);
     }
 
+    @Test
+    void droppedRows_getWhatOldVersionsLeave_butAtLeastHalfOfTheLimit() {
+        assertThat(droppedRowLimit(1024 * MIB, false)).isEqualTo(1024 * MIB - store.historyBytes());
+        assertThat(droppedRowLimit(10 * MIB, false)).isEqualTo(5 * MIB);
+        assertThat(droppedRowLimit(1024 * MIB, true)).isZero();
+    }
+
+    private static long droppedRowLimit(long historyBytes, boolean isDiskFull) {
+        var kept = new GroupGateway.RetentionLimits(DAY, historyBytes, DAY, 1_000_000);
+        var retention =
+                new Retention(
+                        kept, () -> store, NOW_MICROS, () -> isDiskFull, IDS, RetentionTest::apply);
+        return retention.limitDroppedRows(0).bytes();
+    }
+
     /// Enforces retention until nothing changes, and returns the floor after each run.
     private static List<Long> floorsUnder(long historyBytes, boolean isLeading) {
         var kept = new GroupGateway.RetentionLimits(DAY, historyBytes, DAY, 1_000_000);

@@ -4,21 +4,24 @@ import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the catalog for a reader of the past: the objects of that time, with today's roles,
 /// owners and privileges.
 ///
 /// Nobody can revoke a privilege on an object that no longer exists. So only its last owner may use
-/// a dropped relation, or an old version of a SECURITY DEFINER function. `pg_catalog` still shows
-/// the grants that such an object had, so that a dump brings them back.
+/// a dropped relation, or an old version of a view or a SECURITY DEFINER function. `pg_catalog`
+/// still shows the grants that such an object had, so that a dump brings them back.
 public final class PastCatalog {
 
     private final CatalogSnapshot then;
@@ -65,11 +68,11 @@ public final class PastCatalog {
     private CatalogSnapshot build() {
         for (var key : then.differences(today)) {
             Interrupts.check();
-            shown.put(
-                    key,
-                    CatalogKeys.isShared(key)
-                            ? today.object(key)
-                            : merge(then.object(key), today.object(key)));
+            var old = then.object(key);
+            var now = today.object(key);
+            if (!Objects.equals(old, now)) {
+                shown.put(key, CatalogKeys.isShared(key) ? now : merge(old, now));
+            }
         }
         var seen = then.with(shown.keySet(), shown::get, SessionCatalog.newEpoch());
         return seen.with(enforced.keySet(), enforced::get, SessionCatalog.newEpoch())
@@ -80,7 +83,13 @@ public final class PastCatalog {
             @Nullable CatalogObject old, @Nullable CatalogObject now) {
         var any = old == null ? now : old;
         if (any instanceof Grants grants) {
-            return !exists(grants, then) ? null : exists(grants, today) ? now : ofDropped(grants);
+            if (Integer.compareUnsigned(grants.object(), CatalogKeys.FIRST_OID) < 0) {
+                return now;
+            }
+            var object = objectOf(grants, then);
+            return object == null
+                    ? null
+                    : objectOf(grants, today) != null ? now : ofDropped(grants, object);
         }
         if (any instanceof DefaultGrants grants) {
             return grants.namespace() == 0 || then.namespace(grants.namespace()) != null
@@ -88,21 +97,30 @@ public final class PastCatalog {
                     : null;
         }
         return switch (old) {
-            case Relation relation ->
-                    withOwner(
-                            relation,
-                            owner((now instanceof Relation kept ? kept : last(relation)).owner()));
+            case Relation relation -> merge(relation, now instanceof Relation kept ? kept : null);
             case Namespace schema ->
-                    new Namespace(
-                            schema.oid(),
-                            schema.name(),
-                            owner((now instanceof Namespace kept ? kept : schema).owner()));
-            case UserType type ->
-                    withOwner(type, owner((now instanceof UserType kept ? kept : type).owner()));
-            case Routine routine ->
-                    merge(routine, owner((now instanceof Routine kept ? kept : routine).owner()));
+                    new Namespace(schema.oid(), schema.name(), todaysOwner(schema));
+            case UserType type -> withOwner(type, todaysOwner(type));
+            case Routine routine -> merge(routine, todaysOwner(routine));
             case null, default -> old;
         };
+    }
+
+    /// An older definition of a view may show what today's grants were never meant for.
+    private Relation merge(Relation old, @Nullable Relation now) {
+        boolean isRedefined =
+                now != null
+                        && old.kind() == RelationKind.VIEW
+                        && !(Objects.equals(old.definition(), now.definition())
+                                && old.options().equals(now.options()));
+        for (int column = 0;
+                (now == null || isRedefined) && column <= old.columns().size();
+                column++) {
+            enforced.put(
+                    new Grants(BuiltInObjects.CLASS_RELATION, old.oid(), column, List.of()).key(),
+                    null);
+        }
+        return withOwner(old, todaysOwner(old));
     }
 
     private Routine merge(Routine old, int owner) {
@@ -118,53 +136,70 @@ public final class PastCatalog {
         return withOwner(old, owner);
     }
 
-    private static boolean exists(Grants grants, CatalogView catalog) {
+    private static @Nullable CatalogObject objectOf(Grants grants, CatalogView catalog) {
         int oid = grants.object();
-        return Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) < 0
-                || switch (grants.catalog()) {
-                    case BuiltInObjects.CLASS_RELATION -> catalog.relation(oid) != null;
-                    case BuiltInObjects.CLASS_NAMESPACE -> catalog.namespace(oid) != null;
-                    case BuiltInObjects.CLASS_PROCEDURE -> catalog.routine(oid) != null;
-                    default -> catalog.type(oid) != null;
-                };
+        return switch (grants.catalog()) {
+            case BuiltInObjects.CLASS_RELATION -> catalog.relation(oid);
+            case BuiltInObjects.CLASS_NAMESPACE -> catalog.namespace(oid);
+            case BuiltInObjects.CLASS_PROCEDURE -> catalog.routine(oid);
+            default -> {
+                var type = catalog.type(oid);
+                yield type == null || type.relation() == 0
+                        ? catalog.userType(oid)
+                        : catalog.relation(type.relation());
+            }
+        };
     }
 
-    private Grants ofDropped(Grants old) {
-        if (old.catalog() == BuiltInObjects.CLASS_RELATION) {
-            enforced.put(old.key(), null);
+    /// Gives the old owner's privileges to the last owner, and omits roles that were dropped.
+    private Grants ofDropped(Grants old, CatalogObject object) {
+        int before = owner(object);
+        int after = todaysOwner(object);
+        var list = new ArrayList<Grants.Grant>();
+        for (var grant : old.list()) {
+            int grantee = grant.grantee() == before ? after : grant.grantee();
+            int grantor =
+                    grant.grantor() == before || today.role(grant.grantor()) == null
+                            ? after
+                            : grant.grantor();
+            if (grantee == 0 || today.role(grantee) != null) {
+                list.add(new Grants.Grant(grantee, grantor, grant.privileges(), grant.options()));
+            }
         }
-        var list =
-                old.list().stream()
-                        .filter(grant ->
-                                grant.grantee() == 0 || today.role(grant.grantee()) != null)
-                        .map(grant ->
-                                new Grants.Grant(
-                                        grant.grantee(),
-                                        owner(grant.grantor()),
-                                        grant.privileges(),
-                                        grant.options()))
-                        .toList();
-        return new Grants(old.catalog(), old.object(), old.column(), list);
+        return new Grants(old.catalog(), old.object(), old.column(), List.copyOf(list));
     }
 
-    /// Returns the role, or the first superuser in place of a dropped role.
-    private int owner(int role) {
+    /// Returns the owner of an object's last version, or the first superuser in place of a dropped
+    /// role.
+    private int todaysOwner(CatalogObject old) {
+        var now = today.object(old.key());
+        int role = owner(now == null ? last(old) : now);
         return today.role(role) == null ? BuiltInObjects.SUPERUSER : role;
     }
 
-    /// Returns the descriptor that a relation had when it was dropped.
-    private Relation last(Relation dropped) {
+    private static int owner(CatalogObject object) {
+        return switch (object) {
+            case Relation relation -> relation.owner();
+            case Namespace schema -> schema.owner();
+            case UserType type -> type.owner();
+            case Routine routine -> routine.owner();
+            default -> throw new AssertionError(object);
+        };
+    }
+
+    /// Returns the descriptor that an object had when it was dropped.
+    private CatalogObject last(CatalogObject dropped) {
         var key = CatalogKeys.stored(today.databaseOid(), dropped.key());
-        // The view still has a relation that the running transaction has dropped.
+        // The view still has an object that the running transaction has dropped.
         var version = view.get(key);
         if (version == null) {
             version = view.history().ended(key, view.history().deletionOf(key));
         }
-        return version != null
-                        && CatalogCodec.decode(dropped.key().bytes(), version.value(), 0)
-                                instanceof Relation last
-                ? last
-                : dropped;
+        var last =
+                version == null
+                        ? null
+                        : CatalogCodec.decode(dropped.key().bytes(), version.value(), 0);
+        return last == null ? dropped : last;
     }
 
     private static Relation withOwner(Relation r, int owner) {
