@@ -5,6 +5,9 @@ import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.plan.RowRuleReader;
@@ -13,9 +16,12 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.service.DomainConstraints;
 import dev.mainstay.sql.service.TableRules;
+import dev.mainstay.sql.table.LargeValues;
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Analyzes the SQL text stored in catalog descriptors: defaults, checks, index expressions and
@@ -57,6 +63,24 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
                 new Analyzer(new AnalyzerContext(env.catalog(), Formats.DEFAULT))
                         .readTriggerCondition(sql, table);
         return slots(simplified(condition), table.columns().size());
+    }
+
+    @Override
+    public Predicate<@Nullable Object[]> rowFilter(
+            CatalogView catalog, Relation table, String sql) {
+        var analyzed =
+                new Analyzer(new AnalyzerContext(catalog, Formats.DEFAULT))
+                        .readExpression(
+                                sql, table, DdlExpressionKind.PUBLICATION_WHERE, Oids.BOOL, -1);
+        var condition = RowRuleReader.row(table, simplified(analyzed));
+        // A row filter calls only immutable built-in functions, so it needs no transaction and
+        // opens nothing.
+        var memory = new StatementMemory(0, Runtime.getRuntime().maxMemory() / 8);
+        var test =
+                LargeValues.compile(
+                        condition,
+                        new Execution(env, null, tables, new @Nullable Object[0], memory));
+        return row -> test.isTrue(row, Evaluator.NO_ROW);
     }
 
     private static Expr slots(Expr expression, int whole) {

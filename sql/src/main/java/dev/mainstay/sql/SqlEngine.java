@@ -16,7 +16,6 @@ import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.TableChanges;
 import dev.mainstay.sql.ddl.CatalogRepair;
 import dev.mainstay.sql.ddl.ConcurrentIndexes;
@@ -84,7 +83,7 @@ public final class SqlEngine implements Engine {
     private final StoredTables tables;
     private final SequenceAllocator sequences;
     private final TableChanges changes;
-    private final SlotStore slots;
+
     private final BoundedCache<String, List<StatementSource>> texts =
             new BoundedCache<>(TEXT_BYTES_KEPT);
     private final StatementPlanner planner;
@@ -97,7 +96,6 @@ public final class SqlEngine implements Engine {
         this.planner = new StatementPlanner(tables);
         this.sequences = new SequenceAllocator(transactions);
         this.changes = new TableChanges(transactions);
-        this.slots = new SlotStore(transactions);
     }
 
     /// Creates the automatic ANALYZE of the node that has these sessions.
@@ -129,7 +127,6 @@ public final class SqlEngine implements Engine {
                 tables.activity(databaseOid),
                 new StoredSizes(transactions, tables, env),
                 changes.of(env),
-                slots,
                 new RowChangeTexts(env),
                 new SessionSequences(sequences, env));
     }

@@ -84,7 +84,7 @@ class LargeValuesTest {
     private void destroyChunks() {
         var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
         transaction.beginStatement(false);
-        transaction.deleteRange(LargeValue.prefix(0), LargeValue.prefix(-1));
+        RetainedRanges.discard(transaction, LargeValue.prefix(0), LargeValue.prefix(-1), false);
         transactions.commit(transaction);
         assertThat(chunks()).isEmpty();
     }

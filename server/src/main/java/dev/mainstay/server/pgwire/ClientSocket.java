@@ -48,6 +48,9 @@ final class ClientSocket extends InputStream {
 
     private int appliedChanges = -1;
 
+    /// When bytes were last read ahead. Volatile: written by any thread that holds `reading`.
+    private volatile long heardNanos = System.nanoTime();
+
     /// @param stream the socket's, or that of TLS on top of it
     ClientSocket(Socket socket, InputStream stream) {
         this.socket = socket;
@@ -107,6 +110,22 @@ final class ClientSocket extends InputStream {
         }
     }
 
+    /// Returns whether a read would find bytes or the end of the stream. Blocks for a millisecond
+    /// if it would not.
+    boolean hasInput() {
+        reading.lock();
+        try {
+            return ahead.hasRemaining() || isGone() || ahead.hasRemaining();
+        } finally {
+            reading.unlock();
+        }
+    }
+
+    /// Returns the time since [#isGone] or [#hasInput] last found new bytes. Any thread.
+    long silentNanos() {
+        return System.nanoTime() - heardNanos;
+    }
+
     /// Buffers the available bytes; returns true at the end of the stream.
     private boolean readAhead() throws IOException {
         ahead = ahead.capacity() == 0 ? ByteBuffer.allocate(AHEAD_MAX) : ahead.compact();
@@ -117,6 +136,7 @@ final class ClientSocket extends InputStream {
                     return true;
                 }
                 ahead.position(ahead.position() + count);
+                heardNanos = System.nanoTime();
             }
             return false;
         } finally {

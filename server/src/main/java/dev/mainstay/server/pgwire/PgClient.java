@@ -3,6 +3,7 @@ package dev.mainstay.server.pgwire;
 import dev.mainstay.server.security.Audit;
 import dev.mainstay.sql.copy.CopySink;
 import dev.mainstay.sql.copy.CopySource;
+import dev.mainstay.sql.decode.CopyBoth;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.session.AuditedChange;
 import dev.mainstay.sql.session.Login;
@@ -14,6 +15,7 @@ import dev.mainstay.sql.type.Formats;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,9 @@ final class PgClient implements SessionClient {
 
     private Formats texts = Formats.DEFAULT;
     private @Nullable Login login;
+
+    /// Null unless this is a replication connection. Volatile: the timer reads it.
+    private volatile @Nullable ReplicationStream stream;
 
     /// @param onNotification called when there are notifications
     /// @param onTerminate called when the session must end
@@ -196,6 +201,24 @@ final class PgClient implements SessionClient {
     @Override
     public CopySink copyOut(boolean isBinary, int columns) {
         return CopyStream.out(out, isBinary, columns);
+    }
+
+    void allowStreams(ReplicationStream allowed) {
+        stream = allowed;
+    }
+
+    @Nullable ReplicationStream stream() {
+        return stream;
+    }
+
+    @Override
+    public CopyBoth copyBoth(long timeoutMillis) {
+        return Objects.requireNonNull(stream).open(timeoutMillis);
+    }
+
+    @Override
+    public byte[] encode(String text) {
+        return encoding.encode(text);
     }
 
     private void signal(char type) {

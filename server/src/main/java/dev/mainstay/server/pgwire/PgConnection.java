@@ -148,6 +148,10 @@ final class PgConnection implements Runnable {
         }
         try (var session = sessions.open(login, client)) {
             client.open(session, login);
+            if (startup.isReplication()) {
+                session.beginReplication(role);
+                client.allowStreams(new ReplicationStream(in, out, incoming, waiting, this::close));
+            }
             session.begin(role, startup.parameters());
             port.remember(session.processId(), this);
             try {
@@ -193,6 +197,15 @@ final class PgConnection implements Runnable {
         var session = client.session();
         if (incoming == null || session == null || !writing.isLocked()) {
             checked = now;
+            return;
+        }
+        var stream = client.stream();
+        if (stream != null && stream.isOpen()) {
+            // A stream never becomes idle, so a shutdown would wait for it in vain.
+            if (port.isDraining()) {
+                session.terminate();
+            }
+            stream.checkStalled(now);
             return;
         }
         long millis = session.settings().number("client_connection_check_interval");

@@ -1,5 +1,6 @@
 package dev.mainstay.server.pgwire;
 
+import dev.mainstay.sql.decode.ReplicationParser;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 sealed interface StartupPackets {
 
     /// @param parameters by name, in the client's order; without those of the protocol itself
-    record Open(String user, String database, Map<String, String> parameters)
+    /// @param isReplication whether the client asks for logical replication
+    record Open(String user, String database, Map<String, String> parameters, boolean isReplication)
             implements StartupPackets {}
 
     record Cancel(int processId, int key) implements StartupPackets {}
@@ -89,10 +92,12 @@ sealed interface StartupPackets {
                     "no PostgreSQL user name specified in startup packet");
         }
         var database = parameters.remove("database");
-        if (parameters.containsKey("replication")) {
-            checkReplication(String.valueOf(parameters.remove("replication")));
-        }
-        return new Open(user, database == null || database.isEmpty() ? user : database, parameters);
+        boolean isReplication = isLogicalReplication(parameters.remove("replication"));
+        return new Open(
+                user,
+                database == null || database.isEmpty() ? user : database,
+                parameters,
+                isReplication);
     }
 
     /// Refuses a client of protocol 2, which expects an error as a single string.
@@ -107,11 +112,19 @@ sealed interface StartupPackets {
         throw new ProtocolViolation("unsupported protocol");
     }
 
-    private static void checkReplication(String value) {
-        switch (value) {
-            case "false", "off", "no", "0" -> {}
-            default -> throw SqlException.unsupported("replication by PostgreSQL's protocol");
-        }
+    private static boolean isLogicalReplication(@Nullable String value) {
+        return switch (value == null ? "off" : value.toLowerCase(Locale.ROOT)) {
+            case "database" -> true;
+            case "false", "off", "no", "0" -> false;
+            case "true", "on", "yes", "1" -> throw ReplicationParser.physicalReplication();
+            default ->
+                    throw new SqlException(
+                                    SqlState.INVALID_PARAMETER_VALUE,
+                                    "invalid value for parameter \"replication\": \""
+                                            + value
+                                            + "\"")
+                            .withHint("Valid values are: \"false\", 0, \"true\", 1, \"database\".");
+        };
     }
 
     private static Map<String, String> parameters(MessageReader in) {

@@ -379,7 +379,9 @@ public final class SqlServer implements AutoCloseable {
     private void limitSlots() {
         long bytes = sessions.setting("max_slot_wal_keep_size") << 20;
         long millis = TimeUnit.SECONDS.toMillis(sessions.setting("idle_replication_slot_timeout"));
-        for (var name : new SlotStore(transactions).limit(bytes, millis)) {
+        var slots = new SlotStore(transactions);
+        slots.dropAbandoned();
+        for (var name : slots.limit(bytes, millis)) {
             LOG.warn(
                     "the replication slot {} is lost: it was too far behind, or idle for too long",
                     name);

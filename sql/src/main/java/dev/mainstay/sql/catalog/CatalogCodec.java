@@ -317,4 +317,9 @@ public final class CatalogCodec {
     private static UserType.Check check(CatalogFieldReader from) {
         return new UserType.Check(from.number(), from.text(), from.text(), from.flag());
     }
+
+    /// Encodes a descriptor that the catalog has already accepted.
+    public static byte[] encode(Relation relation) {
+        return encode(relation, _ -> {});
+    }
 }

@@ -60,6 +60,12 @@ public final class CatalogHistory {
                 .withSearchPath(CatalogSnapshot.DEFAULT_SEARCH_PATH, BuiltInObjects.PUBLIC);
     }
 
+    /// Returns the catalog with the search path that another catalog has.
+    public static CatalogView withSearchPathOf(CatalogView other, CatalogView catalog) {
+        return ((CatalogSnapshot) catalog)
+                .withSearchPath(other.searchPath(), BuiltInObjects.PUBLIC);
+    }
+
     private static Loaded load(ReadView view, long revision, long epoch, CatalogSnapshot present) {
         var objects = new HashMap<Key, CatalogObject>(BuiltInObjects.all());
         long[] stored = {0};

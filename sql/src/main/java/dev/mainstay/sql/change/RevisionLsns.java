@@ -28,7 +28,7 @@ final class RevisionLsns {
     }
 
     static long revisionOf(TransactionManager transactions, long lsn) {
-        var what = "position " + ChangeReader.shown(lsn);
+        var what = "position " + HistoryReader.shown(lsn);
         try (var view =
                 reaching(transactions, what, now -> Long.compareUnsigned(now.lsn(), lsn) >= 0)) {
             if (lsn < view.history().begin()) {

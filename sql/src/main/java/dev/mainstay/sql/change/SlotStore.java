@@ -2,20 +2,25 @@ package dev.mainstay.sql.change;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.service.ReplicationSlots;
+import dev.mainstay.sql.service.ReplicationSlots.Definition;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.RowLockMode;
+import dev.mainstay.sql.txn.SlotLock;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Replication slots, kept in the store. The leader reads them there before it discards history.
-/// Thread-safe.
-public final class SlotStore implements ReplicationSlots {
+/// Each change commits at once, on any node. The caller holds the [SlotLock] of a slot that it
+/// changes. Thread-safe.
+public final class SlotStore {
 
     /// The lock timeout. The lock is only held for the duration of one commit.
     private static final long LOCK_MILLIS = 10_000;
@@ -26,56 +31,36 @@ public final class SlotStore implements ReplicationSlots {
         this.transactions = transactions;
     }
 
-    @Override
-    public List<SlotStatus> all() {
-        try (var view = transactions.store().open()) {
-            return StoredSlot.all(view).stream().map(slot -> show(slot, view)).toList();
-        }
+    /// Creates a slot, and returns its LSN.
+    ///
+    /// @param start where the slot begins to retain history; null if it retains none
+    /// @param most the limit on the number of slots
+    public long create(Definition slot, @Nullable Position start, long most) {
+        var created = start == null ? used(slot, 0, 0) : used(slot, start.revision(), start.lsn());
+        return change((transaction, view) -> add(transaction, view, created, most));
     }
 
-    private static SlotStatus show(StoredSlot slot, ReadView view) {
-        if (!slot.isKept(view)) {
-            return new SlotStatus(slot.name(), null, slot.lsn() == 0 ? null : "lost");
-        }
-        boolean isOldest = slot.revision() == view.historyFloor() && slot.revision() > 1;
-        return new SlotStatus(slot.name(), slot.lsn(), isOldest ? "extended" : "reserved");
-    }
-
-    @Override
-    public @Nullable Long create(String name, boolean keepsHistory, long most) {
-        long lsn =
-                change((transaction, view) -> {
-                    var now = view.position();
-                    var slot =
-                            keepsHistory ? used(name, now.revision(), now.lsn()) : used(name, 0, 0);
-                    return add(transaction, view, slot, most);
-                });
-        return keepsHistory ? (Long) lsn : null;
-    }
-
-    @Override
-    public void copy(String original, String name, long most) {
-        change((transaction, view) -> {
-            var slot = find(view, original);
+    /// Creates a slot at the position of another, and returns that position.
+    public long copy(String original, Definition copy, long most) {
+        return change((transaction, view) -> {
+            var slot = StoredSlot.find(view, original).settled(view);
             if (!slot.isKept(view)) {
                 throw new SqlException(
                         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                         "cannot copy a replication slot that doesn't reserve WAL");
             }
-            return add(transaction, view, used(name, slot.revision(), slot.lsn()), most);
+            return add(transaction, view, used(copy, slot.revision(), slot.lsn()), most);
         });
     }
 
-    private static StoredSlot used(String name, long revision, long lsn) {
-        return new StoredSlot(name, revision, lsn, System.currentTimeMillis());
+    private static StoredSlot used(Definition slot, long revision, long lsn) {
+        return new StoredSlot(slot, revision, lsn, System.currentTimeMillis(), false);
     }
 
     private static long add(Transaction transaction, ReadView view, StoredSlot slot, long most) {
         var present = StoredSlot.all(view);
         if (present.stream().anyMatch(other -> other.name().equals(slot.name()))) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT,
-                    "replication slot \"" + slot.name() + "\" already exists");
+            throw exists(slot.name());
         }
         if (present.size() >= most) {
             throw new SqlException(
@@ -87,27 +72,47 @@ public final class SlotStore implements ReplicationSlots {
         return slot.lsn();
     }
 
-    private static StoredSlot find(ReadView view, String name) {
-        return StoredSlot.all(view).stream()
-                .filter(slot -> slot.name().equals(name))
-                .findFirst()
-                .orElseThrow(() ->
-                        new SqlException(
-                                SqlState.UNDEFINED_OBJECT,
-                                "replication slot \"" + name + "\" does not exist"));
+    public static SqlException exists(String name) {
+        return new SqlException(
+                SqlState.DUPLICATE_OBJECT, "replication slot \"" + name + "\" already exists");
     }
 
-    @Override
+    /// Advances a slot, at most to the end of the log, and returns its new LSN.
     public long advance(String name, long lsn) {
         return change((transaction, view) -> {
-            var slot = find(view, name);
+            var slot = StoredSlot.find(view, name).settled(view);
             checkCanAdvance(slot, view, lsn);
-            long newest = view.position().lsn();
-            long target = Long.compareUnsigned(lsn, newest) < 0 ? lsn : newest;
-            var next = used(name, view.history().revisionAt(target), target);
-            transaction.put(next.key(), next.value());
-            return target;
+            return move(transaction, view, slot, lsn, false);
         });
+    }
+
+    /// Stores the position that a consumer has confirmed. The slot never goes back, and a lost slot
+    /// stays lost.
+    ///
+    /// @param isStreamed see [StoredSlot#settled]
+    public void confirm(String name, long lsn, boolean isStreamed) {
+        long _ =
+                change((transaction, view) -> {
+                    var slot = StoredSlot.find(view, name).settled(view);
+                    return slot.isKept(view)
+                            ? move(transaction, view, slot, Math.max(slot.lsn(), lsn), isStreamed)
+                            : 0L;
+                });
+    }
+
+    private static long move(
+            Transaction transaction, ReadView view, StoredSlot slot, long lsn, boolean isStreamed) {
+        long newest = view.position().lsn();
+        long target = Long.compareUnsigned(lsn, newest) < 0 ? lsn : newest;
+        var next =
+                new StoredSlot(
+                        slot.definition(),
+                        view.history().revisionAt(target),
+                        target,
+                        System.currentTimeMillis(),
+                        isStreamed);
+        transaction.put(next.key(), next.value());
+        return target;
     }
 
     private static void checkCanAdvance(StoredSlot slot, ReadView view, long lsn) {
@@ -123,16 +128,56 @@ public final class SlotStore implements ReplicationSlots {
             throw new SqlException(
                     SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                     "cannot advance replication slot to %s, minimum is %s"
-                            .formatted(ChangeReader.shown(lsn), ChangeReader.shown(slot.lsn())));
+                            .formatted(HistoryReader.shown(lsn), HistoryReader.shown(slot.lsn())));
         }
     }
 
-    @Override
     public void drop(String name) {
         change((transaction, view) -> {
-            transaction.delete(find(view, name).key());
+            transaction.delete(StoredSlot.find(view, name).key());
             return name;
         });
+    }
+
+    /// Drops the logical slots of a database as a part of the caller's transaction.
+    public void dropAllOf(int database, Transaction transaction) {
+        transaction.lock(StoredSlot.FROM, RowLockMode.UPDATE, LockWait.BLOCK);
+        try (var view = transactions.store().open(Recency.STRICT)) {
+            for (var slot : StoredSlot.all(view)) {
+                if (slot.definition().database() == database) {
+                    transaction.delete(slot.key());
+                }
+            }
+        }
+    }
+
+    /// Marks a slot as lost, because rows that it needs have been deleted.
+    public void giveUp(String name) {
+        change((transaction, view) -> {
+            var slot = StoredSlot.find(view, name);
+            transaction.put(slot.key(), slot.givenUp().value());
+            return name;
+        });
+    }
+
+    /// Drops the temporary slots whose sessions are gone. Called on the leader.
+    public void dropAbandoned() {
+        for (var name : temporarySlots()) {
+            try (var lock = SlotLock.tryTake(transactions, 0, name)) {
+                if (lock != null && temporarySlots().contains(name)) {
+                    drop(name);
+                }
+            }
+        }
+    }
+
+    private List<String> temporarySlots() {
+        try (var view = transactions.store().open()) {
+            return StoredSlot.all(view).stream()
+                    .filter(slot -> slot.definition().isTemporary())
+                    .map(StoredSlot::name)
+                    .toList();
+        }
     }
 
     /// Invalidates the slots that are too far behind or have been idle for too long, and returns
@@ -154,16 +199,26 @@ public final class SlotStore implements ReplicationSlots {
     }
 
     /// Returns the slots beyond a limit, and those whose history was discarded for lack of space.
-    private static List<StoredSlot> beyond(ReadView view, long bytes, long idleMillis) {
+    private List<StoredSlot> beyond(ReadView view, long bytes, long idleMillis) {
         long lsn = view.position().lsn();
         long now = System.currentTimeMillis();
         return StoredSlot.all(view).stream()
                 .filter(slot -> slot.revision() != 0)
                 .filter(slot ->
                         !slot.isKept(view)
-                                || (bytes >= 0 && lsn - slot.lsn() > bytes)
-                                || (idleMillis > 0 && now - slot.usedMillis() > idleMillis))
+                                || (bytes >= 0
+                                        && lsn - slot.lsn() > bytes
+                                        && lsn - slot.settled(view).lsn() > bytes)
+                                || (idleMillis > 0
+                                        && now - slot.usedMillis() > idleMillis
+                                        && !isActive(slot)))
                 .toList();
+    }
+
+    private boolean isActive(StoredSlot slot) {
+        try (var lock = SlotLock.tryTake(transactions, 0, slot.name())) {
+            return lock == null;
+        }
     }
 
     /// Runs a change in a transaction of its own, on the newest state and serialized with other
@@ -172,12 +227,13 @@ public final class SlotStore implements ReplicationSlots {
         var transaction = transactions.begin(Isolation.READ_COMMITTED, false, LOCK_MILLIS);
         T answer;
         try {
-            transaction.beginStatement(true);
+            transaction.beginStatement(false);
             transaction.lock(StoredSlot.FROM, RowLockMode.UPDATE, LockWait.BLOCK);
-            transaction.readSet().expectUnchanged(StoredSlot.FROM, StoredSlot.TO);
-            try (var view = transactions.store().open()) {
-                answer = work.apply(transaction, view);
+            transaction.beginStatement(true);
+            if (!transactions.store().allows(Feature.FENCED_LOCKS)) {
+                transaction.readSet().expectUnchanged(StoredSlot.FROM, StoredSlot.TO);
             }
+            answer = work.apply(transaction, transaction.snapshots().view());
         } catch (RuntimeException e) {
             transactions.rollback(transaction);
             throw e;

@@ -1,5 +1,11 @@
 package dev.mainstay.sql.change;
 
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.service.ReplicationSlots;
+import dev.mainstay.statemachine.mvcc.ByteSink;
+import dev.mainstay.statemachine.mvcc.ByteSource;
+import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
@@ -9,51 +15,137 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// A replication slot as it is stored, under its name in [Keyspace#SLOTS].
+/// A replication slot as it is stored, under its name in [Keyspace#SLOTS]. The value of a permanent
+/// physical slot ends after `usedMillis`, as in format 2.
 ///
 /// @param revision the revision that is visible at `lsn`; 0 if the slot retains nothing
 /// @param lsn 0 if it has never retained anything
 /// @param usedMillis when it was created or last advanced, since 1970
-record StoredSlot(String name, long revision, long lsn, long usedMillis) {
+/// @param isStreamed whether the client of a stream has confirmed `lsn`; see [#settled]
+public record StoredSlot(
+        ReplicationSlots.Definition definition,
+        long revision,
+        long lsn,
+        long usedMillis,
+        boolean isStreamed) {
 
     static final byte[] FROM = Keyspace.SLOTS.from().bytes();
     static final byte[] TO = Objects.requireNonNull(Keyspace.SLOTS.to()).bytes();
 
+    private static final int TEMPORARY = 1;
+    private static final int TWO_PHASE = 2;
+    private static final int STREAMED = 4;
+
+    /// The most transactions that [#settled] passes.
+    private static final int SETTLE_MAX = 200;
+
     /// Returns all slots in name order.
-    static List<StoredSlot> all(ReadView view) {
+    public static List<StoredSlot> all(ReadView view) {
         var found = new ArrayList<StoredSlot>();
         try (var stored = view.records(FROM, TO, false)) {
             while (stored.next()) {
                 var key = stored.key();
-                var name =
-                        new String(
-                                key, FROM.length, key.length - FROM.length, StandardCharsets.UTF_8);
-                var value = ByteBuffer.wrap(stored.value()).position(VersionRecords.SQL_HEADER);
-                found.add(new StoredSlot(name, value.getLong(), value.getLong(), value.getLong()));
+                found.add(
+                        decode(
+                                new String(
+                                        key,
+                                        FROM.length,
+                                        key.length - FROM.length,
+                                        StandardCharsets.UTF_8),
+                                stored.value()));
             }
         }
         return found;
     }
 
+    /// Returns a slot, or throws 42704.
+    public static StoredSlot find(ReadView view, String name) {
+        var record = view.record(key(name));
+        if (record == null) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_OBJECT, "replication slot \"" + name + "\" does not exist");
+        }
+        return decode(name, record);
+    }
+
+    private static StoredSlot decode(String name, byte[] record) {
+        var value = new ByteSource(record);
+        value.skip(VersionRecords.SQL_HEADER);
+        long revision = value.int64();
+        long lsn = value.int64();
+        long usedMillis = value.int64();
+        boolean isShort = value.remaining() == 0;
+        int flags = isShort ? 0 : value.int8();
+        int database = isShort ? 0 : value.int32();
+        var plugin = database == 0 ? null : value.text();
+        var definition =
+                new ReplicationSlots.Definition(
+                        name, plugin, database, (flags & TEMPORARY) != 0, (flags & TWO_PHASE) != 0);
+        return new StoredSlot(definition, revision, lsn, usedMillis, (flags & STREAMED) != 0);
+    }
+
+    public String name() {
+        return definition.name();
+    }
+
     byte[] key() {
+        return key(name());
+    }
+
+    private static byte[] key(String name) {
         var text = name.getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(FROM.length + text.length).put(FROM).put(text).array();
     }
 
     byte[] value() {
-        return ByteBuffer.allocate(3 * Long.BYTES)
-                .putLong(revision)
-                .putLong(lsn)
-                .putLong(usedMillis)
-                .array();
+        var value = new ByteSink(64).int64(revision).int64(lsn).int64(usedMillis);
+        var plugin = definition.plugin();
+        if (plugin != null || definition.isTemporary()) {
+            value.int8(
+                    (definition.isTemporary() ? TEMPORARY : 0)
+                            | (definition.isTwoPhase() ? TWO_PHASE : 0)
+                            | (isStreamed ? STREAMED : 0));
+            value.int32(definition.database());
+        }
+        return (plugin == null ? value : value.text(plugin)).toByteArray();
     }
 
     /// Whether everything committed after the slot's position is still retained.
-    boolean isKept(ReadView view) {
+    public boolean isKept(ReadView view) {
         return revision != 0 && revision >= view.historyFloor();
     }
 
     StoredSlot givenUp() {
-        return new StoredSlot(name, 0, lsn, usedMillis);
+        return new StoredSlot(definition, 0, lsn, usedMillis, false);
+    }
+
+    /// Returns the slot at the position that counts as confirmed. Storing a position is a commit,
+    /// which moves the end of the log beyond that position. So a streamed slot also passes the
+    /// commits that directly follow its position and change only slots. Otherwise an idle slot
+    /// could never reach the end.
+    public StoredSlot settled(ReadView view) {
+        if (!isStreamed || !isKept(view)) {
+            return this;
+        }
+        var slot = this;
+        try (var changes = view.history().after(lsn)) {
+            for (int i = 0; i < SETTLE_MAX; i++) {
+                var next = changes.nextPart();
+                if (next == null || !changesOnlySlots(next)) {
+                    break;
+                }
+                slot = new StoredSlot(definition, next.revision(), next.lsn(), usedMillis, true);
+            }
+        }
+        return slot;
+    }
+
+    public static boolean changesOnlySlots(ChangeSet transaction) {
+        for (var touched : transaction.touched()) {
+            if (!Keyspace.SLOTS.contains(touched.key())) {
+                return false;
+            }
+        }
+        return !transaction.hasIntents();
     }
 }

@@ -86,7 +86,7 @@ final class TableFilter {
     }
 
     /// Whether changes of this relation can be read: it is a permanent user table.
-    private static boolean isFollowed(Relation table) {
+    static boolean isFollowed(Relation table) {
         return table.kind() == RelationKind.TABLE
                 && table.session() == 0
                 && Integer.compareUnsigned(table.oid(), CatalogKeys.FIRST_OID) >= 0

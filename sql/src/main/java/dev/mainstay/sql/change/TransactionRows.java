@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns the keys that one transaction changed into rows of `ha.changes`. Keys come in key order,
 /// so a table's DROP or TRUNCATE precedes its row changes. Not thread-safe.
-final class TransactionRows {
+final class TransactionRows implements HistoryReader.Visitor {
 
     static final long ROW_BYTES = 200;
 
@@ -87,9 +87,8 @@ final class TransactionRows {
         return false;
     }
 
-    /// Emits the rows for one changed key. Returns false if it must be called again with the same
-    /// key.
-    boolean take(ReadView view, ChangeSet part, KeyChange touched, long bytesMax) {
+    @Override
+    public boolean take(ReadView view, ChangeSet part, KeyChange touched, long bytesMax) {
         var key = touched.key();
         if (key.bytes()[0] == Keyspace.TABLE) {
             row(view, part, touched);
@@ -100,8 +99,8 @@ final class TransactionRows {
         return range == null || all(view, part, range, bytesMax);
     }
 
-    /// Returns roughly how many bytes were emitted since the last call.
-    long takeBytes() {
+    @Override
+    public long takeBytes() {
         long made = bytes;
         bytes = 0;
         return made;

@@ -11,6 +11,7 @@ import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.Feature;
@@ -152,7 +153,10 @@ final class DatabaseDdl {
                     SqlState.OBJECT_IN_USE, "cannot drop the currently open database");
         }
         ddl.context.transactions().require(Feature.DATABASES);
+        checkNoActiveSlots(database);
         checkUnused(database, "database", !statement.options().isEmpty());
+        new SlotStore(ddl.context.transactions())
+                .dropAllOf(database.oid(), ddl.context.transaction());
         // A session may have connected since, or run on a member that did not answer. The lock on
         // the database stops its DDL, and the locks on the tables stop its writes.
         ddl.drop(database);
@@ -167,6 +171,25 @@ final class DatabaseDdl {
                 .filter(object -> describes(object, database))
                 .toList()
                 .forEach(ddl::drop);
+    }
+
+    private void checkNoActiveSlots(PgDatabase database) {
+        long active =
+                ddl.context.env().session().slots().all().stream()
+                        .filter(slot ->
+                                slot.definition().database() == database.oid()
+                                        && slot.activeProcess() != null)
+                        .count();
+        if (active > 0) {
+            throw new SqlException(
+                            SqlState.OBJECT_IN_USE,
+                            "database \"%s\" is used by an active logical replication slot"
+                                    .formatted(database.name()))
+                    .withDetail(
+                            active == 1
+                                    ? "There is 1 active slot."
+                                    : "There are %d active slots.".formatted(active));
+        }
     }
 
     private void dropRows(PgDatabase database, Relation relation) {

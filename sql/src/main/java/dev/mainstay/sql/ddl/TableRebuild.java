@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.query.Expr;
 import java.util.Map;
 
@@ -19,16 +20,32 @@ final class TableRebuild {
         var after = renumbered(draft);
         ddl.put(after);
         ddl.rewrite().rewrite(ddl.rewriteContext(), before, after, values);
+        record(before, after, StorageChange.Cause.REWRITE, after.storage());
         discard(before);
         return after;
     }
 
-    /// Replaces the table by an empty one, as TRUNCATE does.
+    /// Replaces the table by an empty one.
     Relation empty(Relation before, RelationDraft draft) {
         var after = renumbered(draft);
         ddl.put(after);
         discard(before);
         return after;
+    }
+
+    /// Like [#empty], and tells logical decoding why.
+    ///
+    /// @param statement see [StorageChange]
+    void truncate(Relation before, StorageChange.Cause cause, int statement) {
+        var after = renumbered(new RelationDraft(before));
+        ddl.put(after);
+        record(before, after, cause, statement);
+        discard(before);
+    }
+
+    private void record(Relation before, Relation after, StorageChange.Cause cause, int statement) {
+        StorageChange.record(
+                ddl.context.transaction(), ddl.view(), before, after, cause, statement);
     }
 
     private Relation renumbered(RelationDraft draft) {

@@ -4,6 +4,7 @@ import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableStmt.TruncateStmt;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
@@ -44,8 +45,17 @@ final class Truncate {
             ddl.checkUnused(table, "TRUNCATE");
         }
         tables.values().forEach(table -> fire(table, true));
+        var cause =
+                statement.isEmpty()
+                        ? StorageChange.Cause.EMPTY
+                        : new StorageChange.Cause(
+                                StorageChange.Kind.TRUNCATE,
+                                statement.behavior() == DropBehavior.CASCADE,
+                                statement.restartSeqs());
+        // Rewrites use their storage numbers, which are positive.
+        int number = -ddl.context.transaction().currentCommand();
         for (var table : tables.values()) {
-            new TableRebuild(ddl).empty(table, new RelationDraft(table));
+            new TableRebuild(ddl).truncate(table, cause, number);
             if (statement.restartSeqs()) {
                 restart(table);
             }

@@ -12,6 +12,5 @@ public record EngineServices(
         TableActivity activity,
         TableSizes sizes,
         ChangeHistory changes,
-        ReplicationSlots slots,
         ChangeTexts changeTexts,
         Sequences sequences) {}

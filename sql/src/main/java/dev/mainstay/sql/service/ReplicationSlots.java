@@ -1,30 +1,68 @@
 package dev.mainstay.sql.service;
 
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Replication slots: named positions from which history is retained, shared by all nodes. Each
-/// change commits at once, independently of the caller's transaction.
+/// Replication slots as one session uses them: named positions from which history is retained,
+/// shared by all nodes. Each change commits at once, independently of the caller's transaction.
 public interface ReplicationSlots {
+
+    /// The properties that a slot gets when it is created.
+    ///
+    /// @param plugin the output plugin; null for a physical slot
+    /// @param database 0 for a physical slot
+    record Definition(
+            String name,
+            @Nullable String plugin,
+            int database,
+            boolean isTemporary,
+            boolean isTwoPhase) {}
 
     /// A row of `pg_replication_slots`.
     ///
-    /// @param lsn null while the slot retains nothing
+    /// @param lsn the slot's position; 0 if it has never retained anything
     /// @param status the `wal_status`
-    record SlotStatus(String name, @Nullable Long lsn, @Nullable String status) {}
+    /// @param activeProcess the session that uses the slot, on any node
+    record SlotStatus(
+            Definition definition,
+            long lsn,
+            boolean isKept,
+            @Nullable String status,
+            @Nullable Integer activeProcess) {}
+
+    /// The arguments of `pg_logical_slot_get_changes` and its relatives.
+    ///
+    /// @param uptoLsn the last transaction ends at or before this LSN
+    /// @param uptoRows the result ends with the transaction that reaches this many rows
+    /// @param options the plugin's options as names and values, by turns
+    /// @param isPeek whether the slot stays where it is
+    record ChangeRequest(
+            String slot,
+            long uptoLsn,
+            long uptoRows,
+            List<String> options,
+            boolean isBinary,
+            boolean isPeek) {}
 
     /// Returns all slots in name order.
     List<SlotStatus> all();
 
-    /// Creates a slot. Returns its LSN, or null if it does not retain history.
-    ///
-    /// @param most the limit on the number of slots
-    @Nullable Long create(String name, boolean keepsHistory, long most);
+    /// Returns a slot's definition, or throws 42704.
+    Definition definition(String name);
 
-    void copy(String original, String name, long most);
+    /// Creates a slot. Returns its LSN, or 0 if it does not retain history.
+    long create(Definition slot, boolean keepsHistory);
+
+    /// Creates a slot at the position of another, and returns that position.
+    long copy(String original, Definition copy);
 
     /// Advances a slot, at most to the end of the log, and returns its new LSN.
     long advance(String name, long lsn);
 
-    void drop(String name);
+    /// @param waits whether to wait until no other session uses the slot, instead of failing
+    void drop(String name, boolean waits);
+
+    /// Returns the rows `(lsn, xid, data)` of a logical slot's changes.
+    Iterator<@Nullable Object> changes(ChangeRequest request);
 }

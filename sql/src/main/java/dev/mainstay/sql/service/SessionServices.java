@@ -12,5 +12,6 @@ public record SessionServices(
         CurrentTransaction current,
         AuditLog auditLog,
         BackendSignals signals,
+        ReplicationSlots slots,
         MemberSettings memberSettings,
         Progress progress) {}

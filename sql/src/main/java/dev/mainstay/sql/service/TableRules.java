@@ -1,8 +1,10 @@
 package dev.mainstay.sql.service;
 
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Analyzes the SQL in a table's descriptor at run time, for tables that a statement writes without
@@ -17,6 +19,10 @@ public interface TableRules {
     /// Returns a trigger's condition over the old row (input 0) and the new row (input 1). Each
     /// input has the whole row as an extra last column.
     Expr triggerCondition(Relation table, String sql);
+
+    /// Compiles a publication's row filter, which may be that of a past catalog, to a test of a
+    /// stored row.
+    Predicate<@Nullable Object[]> rowFilter(CatalogView catalog, Relation table, String sql);
 
     /// Returns a column's default expression, or null if it has none.
     @Nullable Expr defaultOf(Relation table, int column);

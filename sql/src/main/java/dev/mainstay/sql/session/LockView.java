@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.txn.SessionLocks;
+import dev.mainstay.sql.txn.SlotLock;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ final class LockView {
         if (reader != null) {
             locks.addAll(owners.listRemote(pid -> Sessions.nodeOf(pid) != sessions.node()));
         }
+        locks.removeIf(SlotLock::matches);
         var active = new TreeSet<Integer>();
         sessions.open().stream()
                 .filter(Session::hasTransaction)

@@ -16,6 +16,7 @@ import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.type.Formats;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// One SQL session, with a method for each message of PostgreSQL's simple and extended query
@@ -32,6 +33,10 @@ public final class Session implements AutoCloseable {
     private final StatementCompiler compiler;
     private final PortalRunner portals;
     private final SessionActivity activity;
+
+    /// Null unless the client has connected with `replication=database`. Volatile: written before
+    /// the first message, and read by other sessions.
+    private volatile @Nullable ReplicationCommands replication;
 
     Session(SessionContext context) {
         this.context = context;
@@ -72,6 +77,35 @@ public final class Session implements AutoCloseable {
             context.settings.setDefaultUnchecked(
                     "port", Integer.toString(context.login.serverPort()));
         }
+    }
+
+    /// Lets the session take the commands of the replication protocol. Throws 42501 unless the role
+    /// may replicate.
+    public void beginReplication(Role role) {
+        if (!role.isSuperuser() && !role.replicates()) {
+            throw new SqlException(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "must be superuser or replication role to start walsender");
+        }
+        replication = new ReplicationCommands(context);
+    }
+
+    /// Any thread.
+    @Nullable ReplicationCommands replication() {
+        return replication;
+    }
+
+    /// Any thread.
+    Set<String> activeSlots() {
+        return context.slots.activeNames();
+    }
+
+    private void closeReplication() {
+        var commands = replication;
+        if (commands != null) {
+            commands.closeSnapshot();
+        }
+        context.slots.dropTemporary();
     }
 
     /// The connection limits count only the sessions of this node.
@@ -139,6 +173,10 @@ public final class Session implements AutoCloseable {
         context.lostCommits.report();
         context.portals.remove("");
         context.statements.remove("");
+        var commands = replication;
+        if (commands != null && commands.run(text)) {
+            return;
+        }
         var sources =
                 context.interrupts.timed(() -> context.engine().parse(text, client::sendNotice));
         if (sources.isEmpty()) {
@@ -163,6 +201,11 @@ public final class Session implements AutoCloseable {
     }
 
     private void prepare(String name, String text, List<Integer> types) {
+        if (replication != null) {
+            throw new SqlException(
+                    SqlState.PROTOCOL_VIOLATION,
+                    "extended query protocol not supported in a replication connection");
+        }
         activity.run(text);
         if (name.isEmpty()) {
             context.statements.remove("");
@@ -249,6 +292,7 @@ public final class Session implements AutoCloseable {
         portals.forgetAttempt();
         try {
             context.fail();
+            closeReplication();
         } finally {
             context.interrupts.end();
         }
@@ -312,6 +356,7 @@ public final class Session implements AutoCloseable {
             terminate();
         } else {
             watchdog.checkSnapshotAge();
+            watchdog.checkExportedSnapshot(replication);
         }
     }
 
@@ -398,6 +443,7 @@ public final class Session implements AutoCloseable {
                 AutoCloseable _ = () -> context.counters.closed(activity);
                 AutoCloseable _ = context.listening::close;
                 AutoCloseable _ = context.sessionLocks::close;
+                AutoCloseable _ = this::closeReplication;
                 AutoCloseable _ = this::dropTemporary;
                 AutoCloseable _ = context::rollback) {
             context.portals.removeAll();

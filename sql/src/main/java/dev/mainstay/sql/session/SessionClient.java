@@ -2,7 +2,10 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.copy.CopySink;
 import dev.mainstay.sql.copy.CopySource;
+import dev.mainstay.sql.decode.CopyBoth;
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -53,4 +56,17 @@ public interface SessionClient {
 
     /// Begins COPY TO STDOUT.
     CopySink copyOut(boolean isBinary, int columns);
+
+    /// Begins the stream of START_REPLICATION.
+    ///
+    /// @param timeoutMillis the connection is closed if the client neither reads nor writes for so
+    ///   long; 0 for no limit
+    default CopyBoth copyBoth(long timeoutMillis) {
+        throw SqlException.unsupported("streaming to this client");
+    }
+
+    /// Converts text to the client's encoding.
+    default byte[] encode(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
 }

@@ -54,6 +54,7 @@ final class SessionContext {
     final SessionState state;
     final HeldAdvisoryLocks locks;
     final SessionLocks sessionLocks;
+    final SessionSlots slots = new SessionSlots(this);
     final ListenState listening;
     final NotificationQueue inbox;
     final InterruptScope interrupts;
@@ -134,6 +135,7 @@ final class SessionContext {
                         this::transaction,
                         (function, detail) -> client.audit(new AuditedChange(function, detail)),
                         new SessionSignals(this),
+                        slots,
                         new AlterNode(this),
                         progress);
         this.engineServices = node.engine().services(env, databaseOid);

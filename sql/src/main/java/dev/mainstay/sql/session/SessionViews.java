@@ -49,6 +49,7 @@ final class SessionViews implements ServerRows {
             case "pg_cursors" -> cursors();
             case "pg_prepared_statements" -> preparedStatements();
             case "pg_stat_activity" -> completed(activities(context.node));
+            case "pg_stat_replication" -> completed(senders());
             case "ha.activity" -> completed(fromAllMembers("pg_stat_activity"));
             case "ha.locks" -> fromAllMembers("pg_locks");
             case "ha.pg_stat_statements" -> visible(context.node.statements.rows());
@@ -141,6 +142,7 @@ final class SessionViews implements ServerRows {
             case "pg_stat_activity" -> activities(sessions);
             case "pg_locks" -> new LockView(sessions, null).rows();
             case "pg_stat_statements" -> sessions.statements.shortRows();
+            case SessionSlots.REQUEST -> SessionSlots.activeRows(sessions);
             default -> SessionSignals.handle(sessions, question);
         };
     }
@@ -167,8 +169,24 @@ final class SessionViews implements ServerRows {
 
     private static List<Map<String, @Nullable Object>> activities(Sessions sessions) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
-        for (var session : sessions.all()) {
-            rows.add(row(session));
+        for (var session : sessions.open()) {
+            var row = row(session.activity());
+            row.put("backend_type", session.replication() == null ? "client backend" : "walsender");
+            rows.add(row);
+        }
+        return rows;
+    }
+
+    /// Returns the rows of `pg_stat_replication` for this node's replication connections.
+    private List<Map<String, @Nullable Object>> senders() {
+        var rows = new ArrayList<Map<String, @Nullable Object>>();
+        for (var session : context.node.open()) {
+            var replication = session.replication();
+            if (replication != null) {
+                var row = row(session.activity());
+                row.putAll(replication.status());
+                rows.add(row);
+            }
         }
         return rows;
     }
@@ -191,7 +209,7 @@ final class SessionViews implements ServerRows {
         row.put("wait_event_type", session.waitsFor() == null ? null : "Lock");
         row.put("wait_event", session.waitsFor());
         row.put("query", session.query());
-        row.put("backend_type", "client backend");
+
         return row;
     }
 

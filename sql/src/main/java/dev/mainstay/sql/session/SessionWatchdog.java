@@ -48,6 +48,13 @@ final class SessionWatchdog {
         context.client.ifIdle(this::expire);
     }
 
+    /// Ends the export of a slot's snapshot that is too old.
+    void checkExportedSnapshot(@Nullable ReplicationCommands replication) {
+        if (replication != null && replication.snapshotAgeNanos() > limitNanos()) {
+            context.client.ifIdle(replication::closeSnapshot);
+        }
+    }
+
     /// Whether all statements share one snapshot. Otherwise the old snapshot may belong to a cursor
     /// that was closed long ago.
     private static boolean hasFixedSnapshot(Transaction transaction) {

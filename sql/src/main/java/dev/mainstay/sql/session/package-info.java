@@ -18,6 +18,7 @@
 ///   [BodyLocations].
 /// - LISTEN and NOTIFY: [ListenState], [NotificationBroadcast], [NotificationHub],
 ///   [NotificationQueue].
+/// - Replication: [ReplicationCommands], [SessionSlots].
 /// - Interrupts: [Cancellation], [InterruptScope], [SessionSignals], [SessionWatchdog],
 ///   [LsnTimeline].
 /// - Monitoring: [SessionViews], [ProgressViews], [LockView], [SessionActivity], [StatementTimes],

@@ -41,6 +41,7 @@ final class SettingEffects {
                     "idle_in_transaction_session_timeout",
                     "idle_session_timeout",
                     "lock_timeout",
+                    "logical_decoding_work_mem",
                     "maintenance_work_mem",
                     "plan_cache_mode",
                     "search_path",
@@ -54,6 +55,7 @@ final class SettingEffects {
                     "transaction_deferrable",
                     "transaction_isolation",
                     "transaction_read_only",
+                    "wal_sender_timeout",
                     "work_mem");
 
     /// Settings for which any other value would promise different results or a protection that

@@ -45,6 +45,7 @@ public final class SettingList {
                     Map.entry("server_version", ServerVersion.SHOWN),
                     Map.entry("server_version_num", ServerVersion.NUMBER),
                     Map.entry("jit", "off"),
+                    Map.entry("wal_level", "logical"),
                     Map.entry("log_timezone", "Etc/UTC"),
                     Map.entry("port", "7400"),
                     Map.entry("archive_command", ""),
@@ -55,10 +56,11 @@ public final class SettingList {
     /// PostgreSQL's replication settings that can be read but have no effect.
     private static final Pattern IGNORED_REPLICATION =
             Pattern.compile(
-                    "archive_(?!mode).*|recovery_.*|restore_command|max_standby_.*|hot_standby_feedback"
-                        + "|log_recovery_conflict_waits|.*_slots?(_.*)?|max_wal_senders"
-                        + "|wal_(keep_size|sender_.*|receiver_.*|retrieve_.*)"
-                        + "|promote_trigger_file|vacuum_defer_cleanup_age");
+                    "archive_(?!mode).*|recovery_.*|restore_command|max_standby_.*"
+                            + "|hot_standby_feedback"
+                            + "|log_recovery_conflict_waits|.*_slots?(_.*)?|max_wal_senders"
+                            + "|wal_(keep_size|receiver_.*|retrieve_.*)"
+                            + "|promote_trigger_file|vacuum_defer_cleanup_age");
 
     /// The settings of the whole server that the cluster obeys. ALTER SYSTEM sets them.
     public static final Set<String> CLUSTER_WIDE =

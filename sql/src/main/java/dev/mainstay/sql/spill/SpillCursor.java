@@ -110,7 +110,7 @@ public final class SpillCursor {
 
     /// Returns an iterator over what `reader` makes of the remaining keys. The reader must [#take]
     /// its key, and returns null to leave the key out.
-    public <T> Iterator<T> iterator(Function<byte[], @Nullable T> reader) {
+    public <T extends @Nullable Object> Iterator<T> iterator(Function<byte[], @Nullable T> reader) {
         return new Iterator<>() {
             private @Nullable T next;
 

@@ -73,10 +73,11 @@ final class ClusterTables {
         return (System.currentTimeMillis() - EPOCH_MILLIS) * MILLI;
     }
 
-    /// Produces `pg_stat_replication`: a row for each follower that responds now. A follower
-    /// reports entries only once they are on its disk, so the sent and written positions equal the
-    /// flushed one.
+    /// Produces `pg_stat_replication`: a row for each logical consumer of this node, and on the
+    /// leader for each follower that responds now. A follower reports entries only once they are on
+    /// its disk, so the sent and written positions equal the flushed one.
     private static void senders(SystemScan request) {
+        ServerTables.served("pg_stat_replication").read(request);
         if (isInRecovery(request)) {
             return;
         }
@@ -212,12 +213,15 @@ final class ClusterTables {
     }
 
     private static void slots(SystemScan request) {
-        for (var slot : request.env().engine().slots().all()) {
+        for (var slot : request.env().session().slots().all()) {
             var cells = new SystemRowBuilder(15);
             var fields = SlotFunctions.fields(request.env(), slot);
             for (int i = 0; i < fields.length; i++) {
-                // The view has the database's name after its oid.
-                cells.value(fields[i]).nulls(i == SlotFunctions.DATABASE_FIELD ? 1 : 0);
+                cells.value(fields[i]);
+                if (i == SlotFunctions.DATABASE_FIELD) {
+                    var database = request.catalog().database(slot.definition().database());
+                    cells.text(database == null ? null : database.name());
+                }
             }
             request.add(cells);
         }

@@ -145,7 +145,7 @@ public class IndexKeys {
     /// Returns the key of the row that an entry points to.
     ///
     /// @param rows the table's storage number
-    static byte[] rowKey(int rows, byte[] key, byte[] value, int offset) {
+    public static byte[] rowKey(int rows, byte[] key, byte[] value, int offset) {
         var sink = TableLayout.begin(new KeyBuilder(), rows);
         if (value[offset] == IN_VALUE) {
             sink.raw(value, offset + 1, value.length - offset - 1);
@@ -172,7 +172,7 @@ public class IndexKeys {
     }
 
     /// Returns the exclusive end of all keys that begin with `prefix`.
-    static byte[] endOfPrefix(byte[] prefix) {
+    public static byte[] endOfPrefix(byte[] prefix) {
         var end = prefix.clone();
         int last = end.length - 1;
         while (end[last] == (byte) 0xFF) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads [LargeValue]s for statements. A row that is locked, rewritten or indexed keeps these
 /// references in place of its values, so an expression over such a row must be compiled by
 /// [#compile]. Scans return only values.
-final class LargeValues {
+public final class LargeValues {
 
     private LargeValues() {}
 
@@ -40,7 +40,7 @@ final class LargeValues {
 
     /// Compiles an expression whose first input is a table's row with references. The expression
     /// reads only the large values that it uses.
-    static Evaluator compile(Expr expression, Execution execution) {
+    public static Evaluator compile(Expr expression, Execution execution) {
         if (expression instanceof Expr.Slot slot && slot.input() == 0) {
             return (row, _) -> LargeValue.resolve(row[slot.column()]);
         }

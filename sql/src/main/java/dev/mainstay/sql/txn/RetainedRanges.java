@@ -32,17 +32,18 @@ public final class RetainedRanges {
         this.transactions = transactions;
     }
 
-    /// Marks a range whose table a transaction drops, truncates or rewrites.
+    /// Marks a range whose table a transaction drops, truncates or rewrites. The caller must hold
+    /// the table's lock, so that no other transaction writes the range.
     ///
     /// @param isRetained false if nobody can read the table's past
     public static void discard(
             Transaction transaction, byte[] from, byte[] to, boolean isRetained) {
         if (isRetained
-                && !transaction.isPrivate(from)
+                && (!transaction.isPrivate(from) || transaction.beforeImages().isDecoded())
                 && transaction.store().allows(Feature.RETAINED_RANGES)) {
             transaction.put(DeadRanges.key(DeadRanges.RETAINED, from), to);
         } else {
-            transaction.deleteRange(from, to);
+            transaction.put(DeadRanges.key(DeadRanges.DEAD, from), to);
         }
     }
 

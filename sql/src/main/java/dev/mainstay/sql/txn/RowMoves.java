@@ -6,6 +6,7 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// Lets a statement that waited for a row lock follow the row, as PostgreSQL follows `t_ctid`. The
@@ -143,6 +144,13 @@ public final class RowMoves {
 
     private long snapshotRevision() {
         return transaction.snapshots().current().view().position().revision();
+    }
+
+    /// Returns the key of the row that a marker is about, or null if the key is no marker.
+    public static byte @Nullable [] rowOf(byte[] marker) {
+        return marker.length > 2 && marker[0] == Keyspace.CATALOG && marker[1] == MOVED
+                ? Arrays.copyOfRange(marker, 2, marker.length)
+                : null;
     }
 
     private static byte[] key(byte[] row) {

@@ -59,6 +59,7 @@ public final class Transaction {
     private volatile boolean isCancelled;
 
     private final RowMoves moves;
+    private final BeforeImages beforeImages = new BeforeImages(this);
 
     private final Savepoints savepoints;
 
@@ -261,6 +262,7 @@ public final class Transaction {
             throw new SqlException(
                     SqlState.READ_ONLY_SQL_TRANSACTION, "cannot write in a read-only transaction");
         }
+        beforeImages.save(key);
         if (privateRanges.append(key, value, command, snapshots.depth())) {
             return;
         }
@@ -285,12 +287,6 @@ public final class Transaction {
     /// [PrivateRanges].
     public void addPrivateRange(byte[] from, byte[] to) {
         privateRanges.add(from, to);
-    }
-
-    /// Marks a whole range for deletion in the background, for TRUNCATE and DROP. The caller must
-    /// hold the table's lock, so that no other transaction writes the range.
-    public void deleteRange(byte[] from, byte[] to) {
-        put(DeadRanges.key(DeadRanges.DEAD, from), to);
     }
 
     /// Locks a key until the transaction ends. Returns false only with [LockWait#NEVER]. Under
@@ -386,6 +382,10 @@ public final class Transaction {
     /// Whether the transaction has written or deleted a key.
     boolean hasWritten(byte[] key) {
         return privateRanges.prepareRead(key) && buffer.contains(key);
+    }
+
+    public BeforeImages beforeImages() {
+        return beforeImages;
     }
 
     public RowMoves moves() {

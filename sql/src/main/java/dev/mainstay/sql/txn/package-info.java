@@ -9,9 +9,9 @@
 ///   [PointInTime].
 /// - Writing: [WriteBuffer], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
 ///   [PrivateRanges], [PrivateRange], [DeadRanges], [RetainedRanges], [ReadRanges],
-///   [SpilledEffects], [BufferedEffects].
+///   [SpilledEffects], [BufferedEffects], [BeforeImages].
 /// - Locks of a transaction or session: [OwnedLocks], [HeldLocks], [PendingLocks], [WriterLocks],
-///   [TablesInUse], [SessionLocks], [RowLockMode], [LockWait].
+///   [TablesInUse], [SessionLocks], [SlotLock], [RowLockMode], [LockWait].
 /// - Locks of the node: [LocalLockOwners], [LeaderLocks], [Annulment], [DescriptorRenewals]. The
 ///   lock table itself is in `txn.lock`.
 /// - Committing: [TransactionCommit], [CommitCommands], [IntentStaging], [InternalCommits],

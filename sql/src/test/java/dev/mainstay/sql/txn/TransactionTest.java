@@ -219,7 +219,7 @@ class TransactionTest {
         }
         committed(rows.toArray(String[]::new));
         var transaction = begin(Isolation.READ_COMMITTED);
-        transaction.deleteRange(bytes("a"), bytes("b"));
+        RetainedRanges.discard(transaction, bytes("a"), bytes("b"), false);
         transactions.commit(transaction);
 
         int pieces = 0;

@@ -8,8 +8,11 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.function.Fn;
 import dev.mainstay.sql.service.ReplicationSlots;
+import dev.mainstay.sql.service.ReplicationSlots.Definition;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
@@ -17,17 +20,15 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// PostgreSQL's functions of physical replication slots.
+/// PostgreSQL's functions of replication slots.
 public final class SlotFunctions {
 
     /// The index of `datoid` in the result of [#fields].
     public static final int DATABASE_FIELD = 3;
 
-    private static final Pattern NAME = Pattern.compile("[a-z0-9_]*");
     private static final int MEGABYTE_BITS = 20;
 
     private SlotFunctions() {}
@@ -36,6 +37,14 @@ public final class SlotFunctions {
         builtins.many("pg_create_physical_replication_slot", SlotFunctions::create)
                 .many("pg_copy_physical_replication_slot_a", SlotFunctions::copy)
                 .many("pg_copy_physical_replication_slot_b", SlotFunctions::copy)
+                .many("pg_create_logical_replication_slot", SlotFunctions::createLogical)
+                .many("pg_copy_logical_replication_slot_a", SlotFunctions::copyLogical)
+                .many("pg_copy_logical_replication_slot_b", SlotFunctions::copyLogical)
+                .many("pg_copy_logical_replication_slot_c", SlotFunctions::copyLogical)
+                .rows("pg_logical_slot_get_changes", changes(false, false))
+                .rows("pg_logical_slot_peek_changes", changes(false, true))
+                .rows("pg_logical_slot_get_binary_changes", changes(true, false))
+                .rows("pg_logical_slot_peek_binary_changes", changes(true, true))
                 .two("pg_replication_slot_advance", SlotFunctions::advance)
                 .one("pg_drop_replication_slot", SlotFunctions::drop)
                 .rows("pg_get_replication_slots", (call, _) -> list(call));
@@ -51,54 +60,122 @@ public final class SlotFunctions {
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "must be superuser or replication role to use replication slots");
         }
-        return call.env().engine().slots();
+        return call.env().session().slots();
     }
 
     private static long number(Env env, String setting) {
         return Long.parseLong(Objects.requireNonNull(env.session().backend().rawSetting(setting)));
     }
 
-    private static String newName(@Nullable Object given, boolean isTemporary) {
-        var name = String.valueOf(given);
-        if (name.isEmpty()) {
-            throw new SqlException(
-                    SqlState.INVALID_NAME, "replication slot name \"\" is too short");
-        }
-        if (!NAME.matcher(name).matches()) {
-            throw new SqlException(
-                            SqlState.INVALID_NAME,
-                            "replication slot name \"" + name + "\" contains invalid character")
-                    .withHint(
-                            "Replication slot names may only contain lower case letters, numbers,"
-                                    + " and the underscore character.");
-        }
-        if (isTemporary) {
-            throw SqlException.unsupported("a temporary replication slot");
-        }
-        return name;
+    private static Object create(CallSite call, @Nullable Object[] arguments) {
+        var slot = new Definition(String.valueOf(arguments[0]), null, 0, bool(arguments[2]), false);
+        long lsn = slots(call).create(slot, bool(arguments[1]));
+        return answer(slot.name(), bool(arguments[1]) ? (Long) lsn : null);
     }
 
-    private static Object create(CallSite call, @Nullable Object[] arguments) {
-        var slots = slots(call);
-        var name = newName(arguments[0], bool(arguments[2]));
-        long most = number(call.env(), "max_replication_slots");
-        return answer(name, slots.create(name, bool(arguments[1]), most));
+    private static Object createLogical(CallSite call, @Nullable Object[] arguments) {
+        var slot =
+                new Definition(
+                        String.valueOf(arguments[0]),
+                        String.valueOf(arguments[1]),
+                        call.env().catalog().databaseOid(),
+                        bool(arguments[2]),
+                        bool(arguments[3]));
+        return answer(slot.name(), slots(call).create(slot, true));
     }
 
     /// Copies a physical slot. As in PostgreSQL, the result has no LSN.
     private static Object copy(CallSite call, @Nullable Object[] arguments) {
-        var slots = slots(call);
-        var name = newName(arguments[1], arguments.length > 2 && bool(arguments[2]));
-        slots.copy(String.valueOf(arguments[0]), name, number(call.env(), "max_replication_slots"));
-        return answer(name, null);
+        var original = original(call, arguments[0], false);
+        boolean isTemporary = arguments.length > 2 ? bool(arguments[2]) : original.isTemporary();
+        slots(call)
+                .copy(
+                        original.name(),
+                        new Definition(String.valueOf(arguments[1]), null, 0, isTemporary, false));
+        return answer(arguments[1], null);
+    }
+
+    private static Object copyLogical(CallSite call, @Nullable Object[] arguments) {
+        var original = original(call, arguments[0], true);
+        var copy =
+                new Definition(
+                        String.valueOf(arguments[1]),
+                        arguments.length > 3 ? String.valueOf(arguments[3]) : original.plugin(),
+                        call.env().catalog().databaseOid(),
+                        arguments.length > 2 ? bool(arguments[2]) : original.isTemporary(),
+                        false);
+        return answer(copy.name(), slots(call).copy(original.name(), copy));
+    }
+
+    private static Definition original(CallSite call, @Nullable Object name, boolean isLogical) {
+        var original = slots(call).definition(String.valueOf(name));
+        if ((original.plugin() != null) != isLogical) {
+            // PostgreSQL 15 names the two kinds in this order.
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "cannot copy %s replication slot \"%s\" as a %s replication slot"
+                            .formatted(
+                                    isLogical ? "logical" : "physical",
+                                    name,
+                                    isLogical ? "physical" : "logical"));
+        }
+        return original;
+    }
+
+    private static Fn.Rows changes(boolean isBinary, boolean isPeek) {
+        return (call, arguments) -> {
+            var slots = slots(call);
+            if (arguments[0] == null) {
+                throw new SqlException(
+                        SqlState.NULL_VALUE_NOT_ALLOWED, "slot name must not be null");
+            }
+            long lsn = arguments[1] instanceof Long given && given > 0 ? given : Long.MAX_VALUE;
+            long rows =
+                    arguments[2] instanceof Integer given && given != 0 ? given : Long.MAX_VALUE;
+            return slots.changes(
+                    new ReplicationSlots.ChangeRequest(
+                            String.valueOf(arguments[0]),
+                            lsn,
+                            rows,
+                            options(arguments[3]),
+                            isBinary,
+                            isPeek));
+        };
+    }
+
+    private static List<String> options(@Nullable Object argument) {
+        if (!(argument instanceof PgArray array)) {
+            throw new SqlException(
+                    SqlState.NULL_VALUE_NOT_ALLOWED, "options array must not be null");
+        }
+        if (array.dimensions() > 1) {
+            throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "array must be one-dimensional");
+        }
+        var options = new ArrayList<String>();
+        for (var element : array.elements()) {
+            if (element == null) {
+                throw new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED, "array must not contain nulls");
+            }
+            options.add(element.toString());
+        }
+        if (options.size() % 2 != 0) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED, "array must have even number of elements");
+        }
+        return options;
     }
 
     private static Object advance(CallSite call, @Nullable Object name, @Nullable Object lsn) {
-        return answer(name, slots(call).advance(String.valueOf(name), int8(lsn)));
+        var slots = slots(call);
+        if (int8(lsn) == 0) {
+            throw new SqlException(SqlState.INTERNAL_ERROR, "invalid target WAL LSN");
+        }
+        return answer(name, slots.advance(String.valueOf(name), int8(lsn)));
     }
 
     private static Object drop(CallSite call, @Nullable Object name) {
-        slots(call).drop(String.valueOf(name));
+        slots(call).drop(String.valueOf(name), false);
         return "";
     }
 
@@ -115,32 +192,33 @@ public final class SlotFunctions {
     /// limit.
     private static @Nullable Long safeBytes(Env env, ReplicationSlots.SlotStatus slot) {
         long megabytes = number(env, "max_slot_wal_keep_size");
-        var lsn = slot.lsn();
-        return megabytes < 0 || lsn == null
+        return megabytes < 0 || !slot.isKept()
                 ? null
                 : (Long)
-                        (lsn
+                        (slot.lsn()
                                 + (megabytes << MEGABYTE_BITS)
                                 - env.engine().cluster().position().lsn());
     }
 
     /// Returns the slot's row of `pg_get_replication_slots()`.
     public static @Nullable Object[] fields(Env env, ReplicationSlots.SlotStatus slot) {
+        var definition = slot.definition();
+        boolean isLogical = definition.plugin() != null;
         return new @Nullable Object[] {
-            slot.name(),
+            definition.name(),
+            definition.plugin(),
+            isLogical ? "logical" : "physical",
+            isLogical ? (Long) Integer.toUnsignedLong(definition.database()) : null,
+            definition.isTemporary(),
+            slot.activeProcess() != null,
+            slot.activeProcess(),
             null,
-            "physical",
             null,
-            false,
-            false,
-            null,
-            null,
-            null,
-            slot.lsn(),
-            null,
+            slot.isKept() ? (Long) slot.lsn() : null,
+            isLogical ? (Long) slot.lsn() : null,
             slot.status(),
             safeBytes(env, slot),
-            false
+            definition.isTwoPhase()
         };
     }
 
@@ -162,7 +240,7 @@ public final class SlotFunctions {
                         Oids.INT8,
                         Oids.BOOL);
         var rows = new ArrayList<@Nullable Object>();
-        for (var slot : call.env().engine().slots().all()) {
+        for (var slot : call.env().session().slots().all()) {
             rows.add(new PgRecord(Oids.RECORD, types, fields(call.env(), slot)));
         }
         return rows.iterator();

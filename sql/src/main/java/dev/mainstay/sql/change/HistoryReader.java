@@ -1,0 +1,161 @@
+package dev.mainstay.sql.change;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
+import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
+import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.ReadView;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Walks the changed keys of committed transactions in commit order, in batches of bounded size.
+/// Each batch may use another view, and may end within a transaction. Not thread-safe.
+public final class HistoryReader {
+
+    /// The size of one batch.
+    static final long BATCH_BYTES = 1 << 20;
+
+    /// What each key counts against a batch, even if it yields nothing.
+    private static final long KEY_BYTES = 20;
+
+    /// All transactions up to this LSN have been visited.
+    private long lsn;
+
+    /// The number of keys already visited in the next transaction.
+    private long seen;
+
+    /// The key from which the intents of the next transaction are still to be visited.
+    private Key nextIntent = Key.copyOf();
+
+    /// The bytes that are left of the current batch.
+    private long room;
+
+    private @Nullable Visitor open;
+
+    /// Receives the keys of one transaction. A method that returns false has used up its bytes, and
+    /// is called again in the next batch.
+    public interface Visitor {
+
+        boolean take(ReadView view, ChangeSet part, KeyChange touched, long bytesMax);
+
+        /// Ends the transaction, after its last key.
+        default boolean finish(ReadView view, long bytesMax) {
+            return true;
+        }
+
+        /// Returns roughly how many bytes the visitor has produced since the last call.
+        long takeBytes();
+    }
+
+    /// @param after the LSN after which to begin
+    public HistoryReader(long after) {
+        // LSNs are unsigned in SQL, and no real LSN reaches the sign bit.
+        lsn = after < 0 ? Long.MAX_VALUE : after;
+    }
+
+    /// Returns the LSN up to which all transactions have been visited.
+    public long lsn() {
+        return lsn;
+    }
+
+    public boolean isWithinTransaction() {
+        return open != null;
+    }
+
+    /// Throws 72000 if the view lacks some of the history that is still to be read.
+    void checkKept(ReadView view) {
+        long begin = view.history().begin();
+        if (lsn < begin) {
+            throw new SqlException(
+                            SqlState.SNAPSHOT_TOO_OLD,
+                            "changes after " + shown(lsn) + " are no longer kept")
+                    .withDetail("What was committed after " + shown(begin) + " still is.")
+                    .withHint(
+                            "To begin with the rows that the tables have now, give NULL as the"
+                                    + " position.");
+        }
+    }
+
+    /// Returns an LSN as `pg_lsn` prints it.
+    public static String shown(long lsn) {
+        return "%X/%X".formatted(lsn >>> 32, lsn & 0xFFFF_FFFFL);
+    }
+
+    /// Reads one batch. Returns whether the view has nothing more.
+    ///
+    /// @param visitors gets the first part of each transaction, and returns null to end the batch
+    ///   before that transaction
+    public boolean read(ReadView view, Function<ChangeSet, @Nullable Visitor> visitors) {
+        checkKept(view);
+        room = BATCH_BYTES;
+        try (var changes = view.history().after(lsn)) {
+            var part = changes.nextPart();
+            while (part != null) {
+                var visitor = open != null ? open : room > 0 ? visitors.apply(part) : null;
+                open = visitor;
+                if (visitor == null) {
+                    return false;
+                }
+                var first = part;
+                for (long passed = 0;
+                        part != null && part.revision() == first.revision();
+                        part = changes.nextPart()) {
+                    if (!takePart(visitor, view, part, passed)) {
+                        return false;
+                    }
+                    passed += part.touched().size();
+                }
+                if (!finish(visitor, view, first)) {
+                    return false;
+                }
+            }
+        }
+        lsn = Math.max(lsn, view.position().lsn());
+        return true;
+    }
+
+    /// @param passed the number of keys in the transaction's earlier parts
+    private boolean takePart(Visitor visitor, ReadView view, ChangeSet part, long passed) {
+        for (; seen - passed < part.touched().size(); seen++) {
+            if (!take(visitor, view, part, part.touched().get((int) (seen - passed)))) {
+                return false;
+            }
+        }
+        return !part.hasIntents() || takeIntents(visitor, view, part);
+    }
+
+    private boolean take(Visitor visitor, ReadView view, ChangeSet part, KeyChange touched) {
+        boolean isWhole = room > 0 && visitor.take(view, part, touched, room);
+        room -= visitor.takeBytes() + KEY_BYTES;
+        return isWhole;
+    }
+
+    private boolean takeIntents(Visitor visitor, ReadView view, ChangeSet part) {
+        var history = view.history();
+        for (var some = history.intentChanges(part.revision(), nextIntent);
+                !some.isEmpty();
+                some = history.intentChanges(part.revision(), nextIntent)) {
+            for (var touched : some) {
+                boolean isChange = touched.isPut() || touched.previous() > 0;
+                if (isChange && !take(visitor, view, part, touched)) {
+                    return false;
+                }
+                nextIntent = touched.key().successor();
+            }
+        }
+        return true;
+    }
+
+    private boolean finish(Visitor visitor, ReadView view, ChangeSet transaction) {
+        boolean isWhole = visitor.finish(view, room);
+        room -= visitor.takeBytes();
+        if (isWhole) {
+            nextIntent = Key.copyOf();
+            lsn = transaction.lsn();
+            open = null;
+            seen = 0;
+        }
+        return isWhole;
+    }
+}

@@ -1,0 +1,181 @@
+package dev.mainstay.sql.decode;
+
+import dev.mainstay.sql.catalog.CatalogHistory;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.change.HistoryReader;
+import dev.mainstay.sql.change.SlotStore;
+import dev.mainstay.sql.change.StoredSlot;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.type.Formats;
+import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
+import dev.mainstay.statemachine.mvcc.ReadView;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the transactions after a logical slot's position, and returns them as the messages of the
+/// slot's output plugin. Only what this node has applied is read, so all of it is on the disks of a
+/// majority. Belongs to the session's thread, which holds the slot's lock.
+public final class LogicalDecoder implements AutoCloseable {
+
+    private static final Set<String> PLUGINS = Set.of("pgoutput", "test_decoding");
+
+    /// A transaction's keys spill beyond this size, even if `logical_decoding_work_mem` is higher.
+    private static final long HEAP_BYTES_MAX = 16 << 20;
+
+    private final Source source;
+    private final StoredSlot slot;
+    private final OutputPlugin plugin;
+    private final HistoryReader history;
+    private final CatalogHistory catalogs = new CatalogHistory();
+    private final CatalogView sessionCatalog;
+    private final Formats formats;
+    private final long heapLimit;
+
+    /// The catalog after the last transaction that was read; null until it is first needed.
+    private @Nullable DecodedCatalog catalog;
+
+    private @Nullable TransactionDecoder open;
+    private long lastWriteLsn;
+    private long messageCount;
+    private boolean isAtEnd;
+
+    /// What a decoder needs of its session and node.
+    ///
+    /// @param newestCatalog returns the newest committed catalog of the session's database
+    /// @param encoder converts text to the client's encoding
+    /// @param lost returns the error for a slot whose history is gone
+    public record Source(
+            TransactionManager transactions,
+            Env env,
+            Supplier<CatalogView> newestCatalog,
+            Function<String, byte[]> encoder,
+            Supplier<SqlException> lost) {}
+
+    /// @param after the LSN after which to begin, if it is beyond the slot's position
+    public LogicalDecoder(Source source, StoredSlot slot, long after, List<PluginOption> options) {
+        this.source = source;
+        this.slot = slot;
+        var env = source.env;
+        sessionCatalog = env.catalog();
+        formats = env.formats();
+        long kilobytes =
+                Long.parseLong(
+                        Objects.requireNonNull(
+                                env.session().backend().rawSetting("logical_decoding_work_mem")));
+        heapLimit = Math.min(HEAP_BYTES_MAX, kilobytes << 10);
+        history =
+                new HistoryReader(Long.compareUnsigned(after, slot.lsn()) > 0 ? after : slot.lsn());
+        var queue = new MessageQueue(source.encoder);
+        plugin =
+                "pgoutput".equals(slot.definition().plugin())
+                        ? new PgOutput(queue, env.engine().tableRules(), options)
+                        : new TestDecoding(queue, formats, options);
+    }
+
+    /// Throws PostgreSQL's error unless an output plugin has this name.
+    public static void checkPlugin(String name) {
+        if (!PLUGINS.contains(name)) {
+            throw new SqlException(
+                            SqlState.UNDEFINED_FILE,
+                            "could not access file \"" + name + "\": No such file or directory")
+                    .withHint("The output plugins are pgoutput and test_decoding.");
+        }
+    }
+
+    public boolean isBinary() {
+        return plugin.isBinary();
+    }
+
+    /// Returns the LSN up to which all transactions have been returned.
+    public long lsn() {
+        return history.lsn();
+    }
+
+    /// Returns the LSN of the last transaction read that changed something other than slots.
+    long lastWriteLsn() {
+        return lastWriteLsn;
+    }
+
+    /// Returns whether the last batch has reached the end of the log, or one of its limits.
+    public boolean isAtEnd() {
+        return isAtEnd;
+    }
+
+    /// Reads one batch, which may end within a transaction.
+    ///
+    /// @param uptoLsn no transaction that ends after this LSN is read
+    /// @param uptoMessages no transaction is begun after this many messages in all
+    public List<MessageQueue.Message> read(long uptoLsn, long uptoMessages) {
+        isAtEnd = false;
+        try (var view = source.transactions.store().open()) {
+            if (!StoredSlot.find(view, slot.name()).isKept(view)) {
+                throw source.lost.get();
+            }
+            boolean hasAll =
+                    history.read(
+                            view,
+                            first -> {
+                                long count = messageCount + plugin.queue().size();
+                                isAtEnd =
+                                        first.lsn() > uptoLsn
+                                                || (count > 0 && count >= uptoMessages);
+                                return isAtEnd ? null : begin(first);
+                            });
+            isAtEnd |= hasAll;
+        } catch (SqlException e) {
+            if (e.state() != SqlState.SNAPSHOT_TOO_OLD) {
+                throw e;
+            }
+            new SlotStore(source.transactions).giveUp(slot.name());
+            throw source.lost.get();
+        }
+        messageCount += plugin.queue().size();
+        return plugin.queue().drain();
+    }
+
+    private TransactionDecoder begin(ChangeSet first) {
+        if (!StoredSlot.changesOnlySlots(first)) {
+            lastWriteLsn = first.lsn();
+        }
+        open = new TransactionDecoder(this, plugin, first, heapLimit);
+        return open;
+    }
+
+    int databaseOid() {
+        return slot.definition().database();
+    }
+
+    /// Returns the catalog before the transaction that is being read.
+    DecodedCatalog catalogBefore(ReadView view, ChangeSet transaction) {
+        if (catalog == null) {
+            catalog = load(view, transaction.revision() - 1);
+        }
+        return catalog;
+    }
+
+    /// Moves on to the catalog that a transaction has left.
+    DecodedCatalog catalogAfter(ReadView view, ChangeSet transaction) {
+        plugin.forgetTables();
+        catalog = load(view, transaction.revision());
+        return catalog;
+    }
+
+    private DecodedCatalog load(ReadView view, long revision) {
+        var past = catalogs.at(view, revision, source.newestCatalog.get());
+        return new DecodedCatalog(CatalogHistory.withSearchPathOf(sessionCatalog, past), formats);
+    }
+
+    @Override
+    public void close() {
+        if (open != null) {
+            open.close();
+        }
+    }
+}

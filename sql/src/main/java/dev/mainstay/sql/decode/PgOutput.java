@@ -1,0 +1,350 @@
+package dev.mainstay.sql.decode;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Publication.Action;
+import dev.mainstay.sql.catalog.PublishedTable;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ReplicaIdentityKind;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.row.LargeValue;
+import dev.mainstay.sql.service.TableRules;
+import dev.mainstay.sql.setting.NameList;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The output plugin `pgoutput`: PostgreSQL's logical replication messages, in protocol versions 1
+/// to 3.
+///
+/// Only committed transactions are decoded, and none is ever prepared. So the options `streaming`
+/// and `two_phase`, which permit further messages, change nothing.
+final class PgOutput implements OutputPlugin {
+
+    private static final int VERSION_MAX = 3;
+
+    /// Subscribers know the types below this oid without a Type message.
+    private static final int FIRST_UNKNOWN_TYPE = 10_000;
+
+    private final MessageQueue queue;
+    private final TableRules rules;
+    private final Map<DecodedTable, Optional<Published>> tables = new HashMap<>();
+
+    /// The description that the subscriber has of each table, by oid.
+    private final Map<Integer, Description> described = new HashMap<>();
+
+    private List<String> publications = List.of();
+    private boolean sendsBinaryValues;
+    private boolean hasBegun;
+
+    /// @param filters has no entry for an action that sends all rows
+    private record Published(
+            Set<Action> actions,
+            Description description,
+            Map<Action, Predicate<@Nullable Object[]>> filters) {
+
+        boolean passes(Action action, Supplier<@Nullable Object[]> row) {
+            var filter = filters.get(action);
+            return filter == null || filter.test(row.get());
+        }
+    }
+
+    /// All that the Relation and Type messages of a table depend on.
+    private record Description(
+            String schema,
+            String name,
+            ReplicaIdentityKind identity,
+            List<Integer> key,
+            List<Relation.Column> columns,
+            List<TypeName> types) {}
+
+    private record TypeName(int oid, String schema, String name) {}
+
+    PgOutput(MessageQueue queue, TableRules rules, List<PluginOption> options) {
+        this.queue = queue;
+        this.rules = rules;
+        var given = new HashSet<String>();
+        long version = 0;
+        boolean isStreaming = false;
+        boolean isTwoPhase = false;
+        for (var option : options) {
+            if (!given.add(option.name())) {
+                throw PluginOption.redundant();
+            }
+            switch (option.name()) {
+                case "proto_version" -> version = version(option.text());
+                case "publication_names" -> publications = names(option.text());
+                case "binary" -> sendsBinaryValues = option.isOn();
+                case "streaming" -> isStreaming = option.isOn();
+                case "two_phase" -> isTwoPhase = option.isOn();
+                // No transaction has messages, since pg_logical_emit_message is refused.
+                case "messages" -> {
+                    var _ = option.isOn();
+                }
+                default ->
+                        throw new SqlException(
+                                SqlState.INTERNAL_ERROR,
+                                "unrecognized pgoutput option: " + option.name());
+            }
+        }
+        if (version > VERSION_MAX || version < 1) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "client sent proto_version=%d but we only support protocol %s"
+                            .formatted(version, version < 1 ? "1 or higher" : "3 or lower"));
+        }
+        if (publications.isEmpty()) {
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE, "publication_names parameter missing");
+        }
+        checkVersion(version, isStreaming ? 2 : 1, "streaming");
+        checkVersion(version, isTwoPhase ? 3 : 1, "two-phase commit");
+    }
+
+    private static long version(String text) {
+        if (!text.matches("[0-9]{1,18}")) {
+            throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "invalid proto_version");
+        }
+        return Long.parseLong(text);
+    }
+
+    private static void checkVersion(long version, int least, String feature) {
+        if (version < least) {
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "requested proto_version=%d does not support %s, need %d or higher"
+                            .formatted(version, feature, least));
+        }
+    }
+
+    private static List<String> names(String text) {
+        var names = NameList.parse(text);
+        if (names == null) {
+            throw new SqlException(SqlState.INVALID_NAME, "invalid publication_names syntax");
+        }
+        return names;
+    }
+
+    @Override
+    public MessageQueue queue() {
+        return queue;
+    }
+
+    @Override
+    public boolean isBinary() {
+        return true;
+    }
+
+    @Override
+    public boolean wants(DecodedTable table) {
+        return published(table).isPresent();
+    }
+
+    @Override
+    public void forgetTables() {
+        tables.clear();
+    }
+
+    private Optional<Published> published(DecodedTable table) {
+        return tables.computeIfAbsent(
+                table,
+                _ ->
+                        Optional.ofNullable(
+                                        PublishedTable.of(
+                                                table.catalog, publications, table.relation))
+                                .map(published -> compile(table, published)));
+    }
+
+    private Published compile(DecodedTable table, PublishedTable published) {
+        var filters = new HashMap<Action, Predicate<@Nullable Object[]>>();
+        published
+                .rowFilters()
+                .forEach((action, conditions) ->
+                        conditions.forEach(sql ->
+                                filters.merge(
+                                        action,
+                                        rules.rowFilter(table.catalog, table.relation, sql),
+                                        Predicate::or)));
+        var types =
+                published.columns().stream()
+                        .filter(column ->
+                                Integer.compareUnsigned(column.type(), FIRST_UNKNOWN_TYPE) >= 0)
+                        .map(column -> typeName(table, column))
+                        .toList();
+        var description =
+                new Description(
+                        table.schema,
+                        table.relation.name(),
+                        published.identity(),
+                        table.identity,
+                        published.columns(),
+                        types);
+        return new Published(published.actions(), description, filters);
+    }
+
+    /// Returns the name of a column's type, and for a domain that of its base type.
+    private static TypeName typeName(DecodedTable table, Relation.Column column) {
+        var type = table.type(column);
+        while (type.kind() == TypeKind.DOMAIN) {
+            type = Objects.requireNonNull(table.catalog.type(type.base()));
+        }
+        return new TypeName(
+                column.type(),
+                type.namespace() == BuiltInObjects.PG_CATALOG ? "" : table.schema(type.namespace()),
+                type.name());
+    }
+
+    @Override
+    public void begin() {
+        hasBegun = false;
+    }
+
+    /// Sends what must precede a change: BEGIN, and the table's description if the subscriber lacks
+    /// it.
+    private void prepare(DecodedTable table, Description description) {
+        if (!hasBegun) {
+            hasBegun = true;
+            queue.addBegin(
+                    queue.newMessage()
+                            .int8('B')
+                            .int64(queue.commitLsn())
+                            .int64(queue.commitMicros())
+                            .int32(queue.xid()));
+        }
+        if (description.equals(described.put(table.relation.oid(), description))) {
+            return;
+        }
+        for (var type : description.types) {
+            queue.addMetadata(
+                    queue.newMessage()
+                            .int8('Y')
+                            .int32(type.oid)
+                            .string(type.schema)
+                            .string(type.name));
+        }
+
+        var message =
+                queue.newMessage()
+                        .int8('R')
+                        .int32(table.relation.oid())
+                        .string(description.schema)
+                        .string(description.name)
+                        .int8(description.identity.letter())
+                        .int16(description.columns.size());
+        for (var column : description.columns) {
+            message.int8(table.isIdentity(column) ? 1 : 0)
+                    .string(column.name())
+                    .int32(column.type())
+                    .int32(column.typmod());
+        }
+        queue.addMetadata(message);
+    }
+
+    @Override
+    public void change(RowChange change) {
+        var table = change.table;
+        var published = published(table).orElseThrow();
+        var action =
+                change.isOfUpdate
+                        ? Action.UPDATE
+                        : change.kind == RowChange.Kind.INSERT ? Action.INSERT : Action.DELETE;
+        if (!published.actions.contains(action)) {
+            return;
+        }
+        // An update that moves a row into the filter is an INSERT, and one that moves it out a
+        // DELETE.
+        boolean hadRow =
+                change.kind != RowChange.Kind.INSERT && published.passes(action, change::before);
+        boolean hasRow =
+                change.kind != RowChange.Kind.DELETE && published.passes(action, change::after);
+        if (!hasRow && (!hadRow || table.identity.isEmpty())) {
+            return;
+        }
+        prepare(table, published.description);
+        var columns = published.description.columns;
+        var message =
+                queue.newMessage()
+                        .int8(!hadRow ? 'I' : hasRow ? 'U' : 'D')
+                        .int32(table.relation.oid());
+        if (hadRow && (!hasRow || change.needsOldIdentity())) {
+            message.int8(table.isIdentityFull() ? 'O' : 'K').int16(columns.size());
+            for (var column : columns) {
+                value(
+                        message,
+                        table,
+                        column,
+                        table.isIdentity(column) ? change.before()[column.number() - 1] : null);
+            }
+        }
+        if (hasRow) {
+            message.int8('N').int16(columns.size());
+            for (var column : columns) {
+                if (hadRow && change.isUnchangedLargeValue(column)) {
+                    message.int8('u');
+                } else {
+                    value(message, table, column, change.after()[column.number() - 1]);
+                }
+            }
+        }
+        queue.addChange(message);
+    }
+
+    private void value(
+            MessageBuilder message,
+            DecodedTable table,
+            Relation.Column column,
+            @Nullable Object stored) {
+        var value = LargeValue.resolve(stored);
+        if (value == null) {
+            message.int8('n');
+        } else if (sendsBinaryValues) {
+            message.int8('b').binaryValue(table.type(column), value);
+        } else {
+            message.int8('t').textValue(table.type(column), value, table.formats);
+        }
+    }
+
+    @Override
+    public void truncate(
+            List<DecodedTable> truncated, boolean isCascade, boolean restartsIdentity) {
+        var oids = new ArrayList<Integer>();
+        for (var table : truncated) {
+            var published = published(table).orElseThrow();
+            if (published.actions.contains(Action.TRUNCATE)) {
+                prepare(table, published.description);
+                oids.add(table.relation.oid());
+            }
+        }
+        if (!oids.isEmpty()) {
+            var message =
+                    queue.newMessage()
+                            .int8('T')
+                            .int32(oids.size())
+                            .int8((isCascade ? 1 : 0) | (restartsIdentity ? 2 : 0));
+            oids.forEach(message::int32);
+            queue.addChange(message);
+        }
+    }
+
+    @Override
+    public void commit() {
+        if (hasBegun) {
+            queue.addCommit(
+                    queue.newMessage()
+                            .int8('C')
+                            .int8(0)
+                            .int64(queue.commitLsn())
+                            .int64(queue.endLsn())
+                            .int64(queue.commitMicros()));
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package dev.mainstay.sql.decode;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// An option of an output plugin or of a replication command.
+///
+/// @param value null if the option is only named
+public record PluginOption(String name, @Nullable String value) {
+
+    /// Returns the value as PostgreSQL's `defGetBoolean` reads it.
+    boolean isOn() {
+        return switch (value == null ? "on" : value.toLowerCase(Locale.ROOT)) {
+            case "true", "on" -> true;
+            case "false", "off" -> false;
+            default ->
+                    throw new SqlException(
+                            SqlState.SYNTAX_ERROR, name + " requires a Boolean value");
+        };
+    }
+
+    String text() {
+        if (value == null) {
+            throw new SqlException(SqlState.SYNTAX_ERROR, name + " requires a parameter");
+        }
+        return value;
+    }
+
+    static SqlException redundant() {
+        return new SqlException(SqlState.SYNTAX_ERROR, "conflicting or redundant options");
+    }
+}

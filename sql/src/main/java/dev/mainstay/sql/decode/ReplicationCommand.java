@@ -1,0 +1,33 @@
+package dev.mainstay.sql.decode;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A command of the replication protocol. SHOW is left to the SQL parser.
+public sealed interface ReplicationCommand {
+
+    record IdentifySystem() implements ReplicationCommand {}
+
+    /// @param plugin null for a physical slot
+    record CreateSlot(
+            String name,
+            boolean isTemporary,
+            @Nullable String plugin,
+            Snapshot snapshot,
+            boolean reservesWal,
+            boolean isTwoPhase)
+            implements ReplicationCommand {}
+
+    /// What becomes of the snapshot at which a new logical slot begins.
+    enum Snapshot {
+        EXPORT,
+        USE,
+        NOTHING
+    }
+
+    record DropSlot(String name, boolean waits) implements ReplicationCommand {}
+
+    record ReadSlot(String name) implements ReplicationCommand {}
+
+    record Start(String slot, long lsn, List<PluginOption> options) implements ReplicationCommand {}
+}
