@@ -56,7 +56,7 @@
     <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>sql</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>
