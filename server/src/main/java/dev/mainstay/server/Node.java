@@ -250,6 +250,7 @@ public final class Node implements AutoCloseable {
         metrics.add("gateway", gateway::gauges);
         metrics.add("links", core.links::gauges);
         metrics.add("archive", archiver::gauges);
+        metrics.add("subscriptions", sql::subscriptionGauges);
         metrics.add("file_handles", FileHandles.OF_PROCESS::gauges);
     }
 

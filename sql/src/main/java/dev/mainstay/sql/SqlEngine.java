@@ -46,10 +46,13 @@ import dev.mainstay.sql.sequence.SessionSequences;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.Phases;
+import dev.mainstay.sql.service.Publishers;
 import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.session.Engine;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.StatementSource;
+import dev.mainstay.sql.subscription.RemoteRelation;
+import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.sql.system.SystemCatalog;
 import dev.mainstay.sql.table.RowChangeTexts;
 import dev.mainstay.sql.table.StoredRewrite;
@@ -80,6 +83,7 @@ public final class SqlEngine implements Engine {
 
     private final TransactionManager transactions;
     private final Cluster cluster;
+    private final Publishers publishers;
     private final StoredTables tables;
     private final SequenceAllocator sequences;
     private final TableChanges changes;
@@ -90,6 +94,11 @@ public final class SqlEngine implements Engine {
     private final PlanCache plans = new PlanCache();
 
     public SqlEngine(TransactionManager transactions, Cluster cluster) {
+        this(transactions, cluster, Publishers.NONE);
+    }
+
+    public SqlEngine(TransactionManager transactions, Cluster cluster, Publishers publishers) {
+        this.publishers = publishers;
         this.transactions = transactions;
         this.cluster = cluster;
         this.tables = new StoredTables(transactions);
@@ -119,6 +128,7 @@ public final class SqlEngine implements Engine {
         var display = new DescriptorTexts(env);
         return new EngineServices(
                 cluster,
+                publishers,
                 analyzer,
                 analyzer,
                 display,
@@ -306,6 +316,11 @@ public final class SqlEngine implements Engine {
         try (var execution = execution(new @Nullable Object[0], work)) {
             return BulkLoad.load(table, columns, rows, where, work, tables, execution);
         }
+    }
+
+    @Override
+    public TableApplier applier(Relation table, RemoteRelation remote, StatementContext work) {
+        return new TableApplier(table, remote, tables, execution(new @Nullable Object[0], work));
     }
 
     @Override

@@ -20,6 +20,8 @@ import dev.mainstay.server.sql.commit.GatewayStore;
 import dev.mainstay.server.sql.commit.LeaderWait;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.RemoteSessionService;
+import dev.mainstay.server.subscription.JdbcPublishers;
+import dev.mainstay.server.subscription.SubscriptionLauncher;
 import dev.mainstay.server.transport.Halt;
 import dev.mainstay.server.trust.ConfiguredTls;
 import dev.mainstay.sql.AutoAnalyze;
@@ -99,6 +101,7 @@ public final class SqlServer implements AutoCloseable {
     private @Nullable Thread indexBuilder;
 
     private final AutoAnalyzeWorker autoAnalyze;
+    private final SubscriptionLauncher subscriptions;
     private final RetainedRanges retained;
 
     private SqlServer(
@@ -130,6 +133,7 @@ public final class SqlServer implements AutoCloseable {
         this.port = port;
         this.rules = rules;
         retained = new RetainedRanges(transactions);
+        subscriptions = new SubscriptionLauncher(sessions, transactions, cluster::id);
         indexUpgrade = new IndexUpgrade(transactions, sessions, new DiscardingClient());
     }
 
@@ -180,7 +184,7 @@ public final class SqlServer implements AutoCloseable {
         cluster.setHbaRules(() -> HbaFileRules.of(rules));
         cluster.setNodeSettings(config.asPostgresSettings());
         cluster.setJoinOptions(() -> ConfiguredTls.joinOptions(config));
-        var engine = new SqlEngine(transactions, cluster);
+        var engine = new SqlEngine(transactions, cluster, new JdbcPublishers());
         int number = CancelForwarder.number(identity.member());
         var catalogs = new CatalogStore(identity.member().name());
         var sessions = new Sessions(transactions, catalogs, engine, number, SESSIONS_MAX);
@@ -276,6 +280,10 @@ public final class SqlServer implements AutoCloseable {
         }
     }
 
+    public Map<String, Integer> subscriptionGauges() {
+        return subscriptions.gauges();
+    }
+
     /// See [SqlWarmup#run].
     public void warmUp(BooleanSupplier isStopping) {
         SqlWarmup.run(sessions, isStopping);
@@ -328,6 +336,7 @@ public final class SqlServer implements AutoCloseable {
             sessions.runWatchdog();
             gateway.members().preferLeaders(leaderPriorities());
             autoAnalyze.startIfDue();
+            subscriptions.runUpkeep();
             if (!gateway.isStarting()) {
                 gateway.limitInflightBytes(sessions.setting("ha.max_inflight_bytes"));
                 archiver.configure(sessions.systemValues());
@@ -460,6 +469,7 @@ public final class SqlServer implements AutoCloseable {
 
     @Override
     public void close() {
+        subscriptions.close();
         autoAnalyze.close();
         port.close();
         sessions.close();

@@ -118,6 +118,7 @@ final class MetricNames {
                             "store.unfolded_transactions",
                             "Large transactions that are committed and not yet folded."),
                     counter("store.lsn", "applied_bytes", "Bytes of commands that were applied."),
+                    plain("subscriptions.failing", "Subscriptions that an error has stopped."),
                     plain("store.bytes_on_disk", "Bytes of the state on disk."),
                     plain("store.cache_bytes", "Bytes of memory for blocks and what is written."),
                     plain("store.memtable_bytes", "Bytes that were written and not yet flushed."),

@@ -16,6 +16,7 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.query.TableUses;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ public final class AccessControl {
                     "pg_shadow",
                     "pg_statistic",
                     "pg_statistic_ext_data",
+                    "pg_subscription",
                     "pg_user_mapping");
 
     private final RolePrivileges rights;
@@ -168,6 +170,14 @@ public final class AccessControl {
                 && !SECRET.contains(relation.name());
     }
 
+    /// Returns whether every role may read a column of a relation; 0 stands for all columns.
+    public static boolean isPublic(Relation relation, int column) {
+        return relation.oid() == BuiltInObjects.CLASS_SUBSCRIPTION
+                ? column != 0
+                        && column != Objects.requireNonNull(relation.column("subconninfo")).number()
+                : isPublic(relation);
+    }
+
     /// Returns whether an error may show these columns of a row to the role; 0 stands for all.
     public static boolean mayRead(
             CatalogView catalog, int user, Relation table, List<Integer> columns) {
@@ -223,6 +233,7 @@ public final class AccessControl {
     }
 
     private boolean hasColumn(Relation relation, int column, AclPrivilege privilege) {
-        return rights.has(RolePrivileges.table(relation, column), privilege, false);
+        return (privilege == AclPrivilege.SELECT && isPublic(relation, column))
+                || rights.has(RolePrivileges.table(relation, column), privilege, false);
     }
 }

@@ -211,6 +211,34 @@ public sealed interface ObjectStmt extends Statement {
             List<DefElem> options)
             implements ObjectStmt {}
 
+    record CreateSubscriptionStmt(
+            String subname, String conninfo, List<String> publications, List<DefElem> options)
+            implements ObjectStmt {}
+
+    /// SET, ADD and DROP change the publications.
+    enum AlterSubscriptionAction {
+        OPTIONS,
+        CONNECTION,
+        SET,
+        ADD,
+        DROP,
+        REFRESH,
+        ENABLE,
+        DISABLE,
+        SKIP
+    }
+
+    /// The fields that the action does not use are empty.
+    record AlterSubscriptionStmt(
+            String subname,
+            AlterSubscriptionAction action,
+            String conninfo,
+            List<String> publications,
+            List<DefElem> options)
+            implements ObjectStmt {}
+
+    record DropSubscriptionStmt(String subname, boolean missingOk) implements ObjectStmt {}
+
     record CreatedbStmt(String dbname, List<DefElem> options) implements ObjectStmt {}
 
     record DropdbStmt(String dbname, boolean missingOk, List<DefElem> options)

@@ -44,6 +44,7 @@ public final class BuiltInObjects {
     public static final int CLASS_DATABASE = 1262;
     public static final int CLASS_PROCEDURE = 1255;
     public static final int CLASS_EXTENSION = 3079;
+    public static final int CLASS_SUBSCRIPTION = 6100;
     public static final int CLASS_PUBLICATION = 6104;
     public static final int CLASS_PUBLICATION_TABLE = 6106;
     public static final int CLASS_PUBLICATION_SCHEMA = 6237;

@@ -37,6 +37,7 @@ public final class CatalogCodec {
             case Routine routine -> RoutineCodec.write(to, routine);
             case Publication publication -> PublicationCodec.write(to, publication);
             case PublicationMember member -> PublicationCodec.write(to, member);
+            case Subscription subscription -> SubscriptionCodec.write(to, subscription);
             case UserType type -> type(to, type);
             case Namespace n -> to.number(n.oid()).text(n.name()).number(n.owner());
             case Role role -> role(to, role);
@@ -102,6 +103,7 @@ public final class CatalogCodec {
             case CatalogPrefix.ROUTINE -> RoutineCodec.read(from);
             case CatalogPrefix.PUBLICATION -> PublicationCodec.readPublication(from);
             case CatalogPrefix.PUBLICATION_MEMBER -> PublicationCodec.readMember(from);
+            case CatalogPrefix.SUBSCRIPTION -> SubscriptionCodec.read(from);
             case CatalogPrefix.TYPE -> type(from);
             case CatalogPrefix.SCHEMA -> new Namespace(from.number(), from.text(), from.number());
             case CatalogPrefix.ROLE -> role(from);

@@ -151,7 +151,7 @@ final class CatalogContents {
                         routineNames.with(new Listed(0, routine.name(), key), (Routine) value);
             }
             case Comment _, Grants _, DefaultGrants _, RoleMembership _, RoleSettings _ -> {}
-            case Publication _, PublicationMember _ -> {}
+            case Publication _, PublicationMember _, Subscription _ -> {}
             case TableStatistics _, Extension _, PgDatabase _ -> {}
         }
     }

@@ -34,7 +34,8 @@ public final class CatalogKeys {
         CatalogPrefix.COMMENT,
         CatalogPrefix.ROLE_MEMBERSHIP,
         CatalogPrefix.ROLE_SETTINGS,
-        CatalogPrefix.ROLE
+        CatalogPrefix.ROLE,
+        CatalogPrefix.SUBSCRIPTION
     };
 
     /// Smaller oids belong to built-in objects.
@@ -72,7 +73,7 @@ public final class CatalogKeys {
     static boolean isShared(Key key) {
         var bytes = key.bytes();
         return switch (bytes[bytes[1] == CatalogPrefix.NAME ? 2 : 1]) {
-            case CatalogPrefix.DATABASE, CatalogPrefix.ROLE -> true;
+            case CatalogPrefix.DATABASE, CatalogPrefix.ROLE, CatalogPrefix.SUBSCRIPTION -> true;
             case CatalogPrefix.ROLE_MEMBERSHIP, CatalogPrefix.ROLE_SETTINGS -> true;
             case CatalogPrefix.COMMENT, CatalogPrefix.GRANTS -> {
                 int catalog = ByteBuffer.wrap(bytes).getInt(2);

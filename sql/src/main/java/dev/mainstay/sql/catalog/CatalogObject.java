@@ -17,6 +17,7 @@ public sealed interface CatalogObject
                 Relation,
                 RoleSettings,
                 Routine,
+                Subscription,
                 TableStatistics,
                 UserType {
 

@@ -30,6 +30,7 @@ final class ClusterRelations {
                         new ColumnSpec("priority", Oids.INT4),
                         new ColumnSpec("is_member", Oids.BOOL),
                         new ColumnSpec("is_reachable", Oids.BOOL)));
+        all.add(subscriptions());
         all.addAll(intake());
         all.add(
                 relation(
@@ -93,6 +94,19 @@ final class ClusterRelations {
                         new ColumnSpec("failures_survived", Oids.INT4),
                         text("leader"),
                         text("detail")));
+    }
+
+    private static Relation subscriptions() {
+        return relation(
+                30,
+                "subscriptions",
+                text("name"),
+                text("database"),
+                text("state"),
+                new ColumnSpec("tables_to_copy", Oids.INT8),
+                new ColumnSpec("remote_lsn", Oids.PG_LSN),
+                text("error"),
+                timestamp("failing_since"));
     }
 
     /// Defines `pg_stat_statements` with PostgreSQL's columns, except those about JIT.

@@ -46,7 +46,7 @@ final class MentionedOids {
             case Grants grants -> found.add(grants.object());
             case DefaultGrants grants -> found.add(grants.namespace());
             case TableStatistics statistics -> found.add(statistics.relation());
-            case PgDatabase _ -> {}
+            case PgDatabase _, Subscription _ -> {}
             case CatalogView.Namespace _, CatalogView.Role _, RoleMembership _, RoleSettings _ -> {}
         }
         found.oids.remove(0);

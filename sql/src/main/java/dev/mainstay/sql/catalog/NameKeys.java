@@ -25,6 +25,8 @@ final class NameKeys {
             case Role r -> Set.of(CatalogKeys.name(CatalogPrefix.ROLE, 0, r.name()));
             case PgDatabase d -> Set.of(CatalogKeys.name(CatalogPrefix.DATABASE, 0, d.name()));
             case Publication p -> Set.of(CatalogKeys.name(CatalogPrefix.PUBLICATION, 0, p.name()));
+            case Subscription s ->
+                    Set.of(CatalogKeys.name(CatalogPrefix.SUBSCRIPTION, s.database(), s.name()));
             case PublicationMember _ -> Set.of();
             case Comment _, Grants _, DefaultGrants _, RoleMembership _, RoleSettings _ -> Set.of();
             case TableStatistics _, Extension _ -> Set.of();

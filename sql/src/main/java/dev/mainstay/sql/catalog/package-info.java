@@ -7,8 +7,8 @@
 ///
 /// - Descriptors: [CatalogObject], [Relation], [StoredSql], [Routine], [UserType], [Extension],
 ///   [PgDatabase], [Comment], [TableStatistics], [ObjectAddress], [DerivedOids].
-/// - Logical replication: [Publication], [PublicationMember], [PublicationCodec], [PublishedTable],
-///   [ReplicaIdentity].
+/// - Logical replication: [Publication], [PublicationMember], [PublicationCodec], [Subscription],
+///   [SubscriptionCodec], [PublishedTable], [ReplicaIdentity].
 /// - Roles and privileges: [Grants], [DefaultGrants], [RoleMembership], [RoleSettings],
 ///   [Privileges], [StoredRoles].
 /// - Snapshots: [CatalogStore], [CatalogCache], [SessionCatalog], [CatalogSnapshot],

@@ -83,6 +83,8 @@ final class CommentDdl {
             }
             case PUBLICATION ->
                     PublicationDdl.address(new PublicationDdl(ddl).owned(names.getFirst()));
+            case SUBSCRIPTION ->
+                    SubscriptionDdl.address(new SubscriptionDdl(ddl).owned(names.getFirst()));
             case DATABASE ->
                     new ObjectAddress(
                             BuiltInObjects.CLASS_DATABASE,

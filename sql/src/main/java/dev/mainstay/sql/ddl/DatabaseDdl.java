@@ -154,6 +154,7 @@ final class DatabaseDdl {
         }
         ddl.context.transactions().require(Feature.DATABASES);
         checkNoActiveSlots(database);
+        SubscriptionDdl.checkNoneIn(database, ddl.view());
         checkUnused(database, "database", !statement.options().isEmpty());
         new SlotStore(ddl.context.transactions())
                 .dropAllOf(database.oid(), ddl.context.transaction());

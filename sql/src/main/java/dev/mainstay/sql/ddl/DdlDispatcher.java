@@ -71,6 +71,10 @@ final class DdlDispatcher {
             case ObjectStmt.DoStmt _ -> throw SqlException.unsupported("DO");
             case ObjectStmt.CreatePublicationStmt create -> new PublicationDdl(ddl).create(create);
             case ObjectStmt.AlterPublicationStmt alter -> new PublicationDdl(ddl).alter(alter);
+            case ObjectStmt.CreateSubscriptionStmt create ->
+                    new SubscriptionDdl(ddl).create(create);
+            case ObjectStmt.AlterSubscriptionStmt alter -> new SubscriptionDdl(ddl).alter(alter);
+            case ObjectStmt.DropSubscriptionStmt drop -> new SubscriptionDdl(ddl).drop(drop);
             case ObjectStmt.CreatedbStmt create -> new DatabaseDdl(ddl).create(create);
             case ObjectStmt.DropdbStmt drop -> new DatabaseDdl(ddl).drop(drop);
             case ObjectStmt.AlterDatabaseStmt alter -> new DatabaseDdl(ddl).alter(alter);

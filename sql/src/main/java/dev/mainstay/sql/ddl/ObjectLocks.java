@@ -12,6 +12,7 @@ import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.txn.LockWait;
@@ -157,6 +158,7 @@ final class ObjectLocks {
                     Extension _,
                     Role _,
                     PgDatabase _,
+                    Subscription _,
                     Publication _ ->
                     lockExclusively(object);
             default -> {}

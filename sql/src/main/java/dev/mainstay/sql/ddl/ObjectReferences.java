@@ -18,6 +18,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.function.Extensions;
@@ -159,6 +160,10 @@ final class ObjectReferences {
                     add(BuiltInObjects.CLASS_DATABASE, settings.database());
                 }
             }
+            case Subscription subscription -> {
+                role(subscription.owner());
+                add(BuiltInObjects.CLASS_DATABASE, subscription.database());
+            }
             case PgDatabase database -> role(database.owner());
             // Statistics of a table that is gone are never read.
             case Role _, TableStatistics _ -> {}
@@ -220,6 +225,7 @@ final class ObjectReferences {
                             : catalog.relation(oid);
             case BuiltInObjects.CLASS_TYPE -> ofType(oid);
             case BuiltInObjects.CLASS_PROCEDURE -> catalog.routine(oid);
+            case BuiltInObjects.CLASS_SUBSCRIPTION -> Subscription.find(catalog, oid);
             case BuiltInObjects.CLASS_ROLE -> catalog.role(oid);
             case BuiltInObjects.CLASS_PUBLICATION -> Publication.find(catalog, oid);
             case BuiltInObjects.CLASS_CONSTRAINT, BuiltInObjects.CLASS_TRIGGER -> tableOfRule(oid);

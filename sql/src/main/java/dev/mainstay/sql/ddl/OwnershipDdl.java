@@ -16,6 +16,7 @@ import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.deparse.ObjectDescriptions;
 import dev.mainstay.sql.error.SqlException;
@@ -74,6 +75,8 @@ final class OwnershipDdl {
                                 new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, e.oid(), 0));
                 case Publication p when p.owner() == role ->
                         add(catalog, owned, "owner of ", PublicationDdl.address(p));
+                case Subscription s when s.owner() == role ->
+                        add(catalog, owned, "owner of ", SubscriptionDdl.address(s));
                 case Relation r when r.owner() == role ->
                         add(catalog, owned, "owner of ", ObjectDependencies.relation(r.oid(), 0));
                 case Namespace n when n.owner() == role ->
@@ -157,6 +160,10 @@ final class OwnershipDdl {
         }
         if (statement.objectType() == ObjectType.PUBLICATION) {
             new PublicationDdl(ddl).changeOwner(names.getFirst(), owner);
+            return;
+        }
+        if (statement.objectType() == ObjectType.SUBSCRIPTION) {
+            new SubscriptionDdl(ddl).changeOwner(names.getFirst(), owner);
             return;
         }
         var written = statement.object().type();
@@ -244,6 +251,9 @@ final class OwnershipDdl {
                         ddl.put(new Extension(e.oid(), e.name(), e.namespace(), to, e.version()));
                 case Publication p when p.owner() == from ->
                         new PublicationDdl(ddl).changeOwner(p.name(), to);
+                case Subscription s
+                        when s.owner() == from && s.database() == ddl.view().databaseOid() ->
+                        new SubscriptionDdl(ddl).changeOwner(s.name(), to);
                 case UserType t when t.owner() == from -> ddl.put(withOwner(t, to));
                 case Routine f when f.owner() == from -> new AlterRoutine(ddl).changeOwner(f, to);
                 default -> {}

@@ -54,6 +54,7 @@ final class RenameDdl {
             case FUNCTION, PROCEDURE, ROUTINE ->
                     new AlterRoutine(ddl).rename(statement.renameType(), object(statement), name);
             case PUBLICATION -> new PublicationDdl(ddl).rename(name(statement), name);
+            case SUBSCRIPTION -> new SubscriptionDdl(ddl).rename(name(statement), name);
             case DATABASE -> new DatabaseDdl(ddl).rename(name(statement), name);
             case TABLE, VIEW, MATVIEW, SEQUENCE, INDEX, FOREIGN_TABLE -> relation(statement);
             default ->

@@ -34,7 +34,7 @@ final class Truncate {
         }
         if (statement.behavior() == DropBehavior.CASCADE) {
             addReferencing();
-        } else {
+        } else if (!statement.isEmpty()) {
             checkReferences();
         }
         for (var table : tables.values()) {

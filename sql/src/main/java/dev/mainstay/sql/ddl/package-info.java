@@ -22,6 +22,7 @@
 ///   [RoutineSignatures], [StandardBody], [TriggerDdl], [TransitionTables].
 /// - Other objects: [ViewDdl], [SequenceDdl], [SequenceOptions], [TypeDdl], [DomainDdl],
 ///   [SchemaDdl], [ExtensionDdl], [CommentDdl], [AlterSystem], [StoredSettings].
+/// - Subscriptions: [SubscriptionDdl], [SubscriptionOptions], [SubscriptionDraft].
 /// - Publications: [PublicationDdl], [PublicationMemberDdl], [RowFilterAnalysis],
 ///   [ReplicaIdentityDdl].
 /// - Databases: [DatabaseDdl], [DatabaseOptions], [DatabaseCopy].

@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.system.ObjectDependencies;
@@ -44,6 +45,7 @@ public final class ObjectDescriptions {
             case ObjectDependencies.CLASS_RULE -> rule(oid);
             case BuiltInObjects.CLASS_PROCEDURE -> procedure(oid);
             case BuiltInObjects.CLASS_EXTENSION -> "extension " + extension(oid);
+            case BuiltInObjects.CLASS_SUBSCRIPTION -> subscription(oid);
             case BuiltInObjects.CLASS_PUBLICATION -> publication(oid);
             case BuiltInObjects.CLASS_PUBLICATION_TABLE, BuiltInObjects.CLASS_PUBLICATION_SCHEMA ->
                     publicationMember(oid);
@@ -154,6 +156,11 @@ public final class ObjectDescriptions {
                                 ? "schema " + names.schema(member.object())
                                 : relation(member.object()),
                         publication(member.publication()));
+    }
+
+    private String subscription(int oid) {
+        var subscription = Subscription.find(catalog, oid);
+        return "subscription " + (subscription == null ? oid : subscription.name());
     }
 
     private String procedure(int oid) {

@@ -48,6 +48,7 @@ final class AlterParser {
                     AlterTableParser.read(t, kind);
             case FUNCTION, PROCEDURE, ROUTINE -> RoutineParser.alter(t, kind);
             case PUBLICATION -> PublicationParser.alter(t);
+            case SUBSCRIPTION -> SubscriptionParser.alter(t);
             case TYPE -> TypeParser.alter(t);
             case DOMAIN -> TypeParser.alterDomain(t);
             default -> named(t, kind, from);

@@ -279,6 +279,9 @@ final class ObjectParser {
             var ifExists = NameParser.ifExists(t);
             return new DropRoleStmt(NameParser.roles(t), ifExists);
         }
+        if (t.accept(Token.SUBSCRIPTION)) {
+            return SubscriptionParser.drop(t);
+        }
         if (t.accept(DATABASE)) {
             return DatabaseParser.drop(t);
         }
@@ -301,7 +304,7 @@ final class ObjectParser {
 
     private static boolean isDropped(ObjectType kind) {
         return switch (kind) {
-            case SUBSCRIPTION, TABLESPACE, TRANSFORM -> false;
+            case TABLESPACE, TRANSFORM -> false;
             case COLUMN, TABCONSTRAINT, LARGEOBJECT -> false;
             default -> true;
         };

@@ -216,6 +216,7 @@ final class StatementParser {
             case ROLE, GROUP -> RoleParser.create(t);
             case USER -> t.peek(1) == MAPPING ? null : RoleParser.create(t);
             case PUBLICATION -> PublicationParser.create(t);
+            case SUBSCRIPTION -> SubscriptionParser.create(t);
             case DATABASE -> DatabaseParser.create(t);
             case EXTENSION -> DatabaseParser.createExtension(t);
             default -> null;

@@ -14,7 +14,7 @@ final class UnsupportedParser {
             default conversion, event trigger, extension, foreign data wrapper, \
             foreign table, language, \
             operator, operator class, operator family, policy, rule, server, \
-            statistics, subscription, tablespace, text search configuration, \
+            statistics, tablespace, text search configuration, \
             text search dictionary, text search parser, text search template, transform, trigger, \
             type, user mapping,\
             """;

@@ -25,7 +25,7 @@
 /// [ForeignKeyParser], [PartitionParser], [IndexParser], [AlterTableParser], [AlterActionParser].
 ///
 /// **Other DDL:** [AlterParser], [ViewParser], [TypeParser], [RoutineParser], [TriggerParser],
-/// [DatabaseParser], [RoleParser], [GrantParser], [PublicationParser].
+/// [DatabaseParser], [RoleParser], [GrantParser], [PublicationParser], [SubscriptionParser].
 ///
 /// **Session and utility statements:** [TransactionParser], [SettingParser], [PrepareParser],
 /// [CopyParser], [MaintenanceParser].

@@ -57,6 +57,9 @@ public interface Backend {
     /// @param what the refused action, such as `create temporary table`
     void checkNotRestricted(String what);
 
+    /// Throws 25001 inside a transaction block or a function.
+    void checkOutsideBlock(String statement);
+
     /// Whether an open cursor, portal or FOR loop of this session reads the relation.
     boolean hasCursorOn(int relation);
 

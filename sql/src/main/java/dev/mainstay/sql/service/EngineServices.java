@@ -1,9 +1,10 @@
 package dev.mainstay.sql.service;
 
 /// The services that the engine and the node provide to one session. `SqlEngine` creates them; the
-/// [Cluster] comes from the server.
+/// [Cluster] and the [Publishers] come from the server.
 public record EngineServices(
         Cluster cluster,
+        Publishers publishers,
         TableRules tableRules,
         DomainConstraints domainConstraints,
         StoredSqlDisplay storedSql,

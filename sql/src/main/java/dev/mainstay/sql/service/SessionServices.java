@@ -13,5 +13,6 @@ public record SessionServices(
         AuditLog auditLog,
         BackendSignals signals,
         ReplicationSlots slots,
+        SubscriptionWorkers subscriptionWorkers,
         MemberSettings memberSettings,
         Progress progress) {}

@@ -10,11 +10,12 @@ import dev.mainstay.sql.ast.SessionStmt.AlterSystemStmt;
 import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
 import dev.mainstay.sql.ast.Statement;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A change of roles, databases, privileges or settings, for the audit log. Never contains a
-/// password.
+/// A change of roles, databases, subscriptions, privileges or settings, for the audit log. Never
+/// contains a password.
 ///
 /// @param tag the command tag
 /// @param detail the affected roles or settings
@@ -29,10 +30,19 @@ public record AuditedChange(String tag, String detail) {
                     case AlterSystemStmt(var set) -> of(set);
                     case AlterDatabaseSetStmt(var database, var set) -> database + ": " + of(set);
                     case ObjectStmt.CreatedbStmt create -> create.dbname();
+                    case ObjectStmt.CreateSubscriptionStmt create -> create.subname();
+                    case ObjectStmt.AlterSubscriptionStmt alter ->
+                            alter.subname() + ": " + alter.action().name().toLowerCase(Locale.ROOT);
+                    case ObjectStmt.DropSubscriptionStmt drop -> drop.subname();
                     case ObjectStmt.DropdbStmt drop -> drop.dbname();
                     case ObjectStmt.AlterDatabaseStmt(var name, var options) ->
                             name + ": " + names(options);
-                    default -> tag.endsWith(" ROLE") || tag.endsWith(" DATABASE") ? "" : null;
+                    default ->
+                            tag.endsWith(" ROLE")
+                                            || tag.endsWith(" DATABASE")
+                                            || tag.endsWith(" SUBSCRIPTION")
+                                    ? ""
+                                    : null;
                 };
         return detail == null ? null : new AuditedChange(tag, detail);
     }

@@ -91,6 +91,9 @@ final class CommandTag {
             case ObjectStmt.CreateExtensionStmt _ -> "CREATE EXTENSION";
             case ObjectStmt.CreatePublicationStmt _ -> "CREATE PUBLICATION";
             case ObjectStmt.AlterPublicationStmt _ -> "ALTER PUBLICATION";
+            case ObjectStmt.CreateSubscriptionStmt _ -> "CREATE SUBSCRIPTION";
+            case ObjectStmt.AlterSubscriptionStmt _ -> "ALTER SUBSCRIPTION";
+            case ObjectStmt.DropSubscriptionStmt _ -> "DROP SUBSCRIPTION";
             case ObjectStmt.CreatedbStmt _ -> "CREATE DATABASE";
             case ObjectStmt.DropdbStmt _ -> "DROP DATABASE";
             case ObjectStmt.AlterDatabaseStmt _, ObjectStmt.AlterDatabaseSetStmt _ ->

@@ -15,6 +15,8 @@ import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.setting.SessionSettings;
+import dev.mainstay.sql.subscription.RemoteRelation;
+import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.List;
@@ -103,6 +105,9 @@ public interface Engine {
             Rows rows,
             @Nullable Expression where,
             StatementContext work);
+
+    /// Begins to apply a subscription's changes to a locked table. The caller closes the result.
+    TableApplier applier(Relation table, RemoteRelation remote, StatementContext work);
 
     /// Analyzes the WHERE clause of a COPY FROM, only to raise its errors.
     void checkCondition(Relation table, Expression where, StatementContext work);

@@ -32,7 +32,8 @@ final class FreshTable {
                                 .noneMatch(on -> on.events().contains(TriggerEvent.TRUNCATE))
                         && !context.transaction().deferred().isPendingFor(table.oid())
                         && !context.state.hasCursorOn(table.oid())
-                        && context.view().referencing(table.oid()).isEmpty()
+                        && (context.view().referencing(table.oid()).isEmpty()
+                                || context.env.isReplicaSession())
                         && context.transaction()
                                 .tables()
                                 .lock(table.oid(), TableLockMode.EXCLUSIVE, LockWait.NEVER);

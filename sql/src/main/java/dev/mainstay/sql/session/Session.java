@@ -54,6 +54,15 @@ public final class Session implements AutoCloseable {
         return context.databaseOid;
     }
 
+    SessionContext context() {
+        return context;
+    }
+
+    /// Marks the session as active, for work that is no message of a client.
+    void beginWork() {
+        activity.run("");
+    }
+
     public SessionSettings settings() {
         return context.settings;
     }

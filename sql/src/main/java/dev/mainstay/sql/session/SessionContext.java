@@ -136,6 +136,7 @@ final class SessionContext {
                         (function, detail) -> client.audit(new AuditedChange(function, detail)),
                         new SessionSignals(this),
                         slots,
+                        new SubscriptionSignals(this),
                         new AlterNode(this),
                         progress);
         this.engineServices = node.engine().services(env, databaseOid);

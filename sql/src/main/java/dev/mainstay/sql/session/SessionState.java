@@ -181,6 +181,11 @@ final class SessionState implements Backend, SessionSettings.Session {
     }
 
     @Override
+    public void checkOutsideBlock(String statement) {
+        context.dispatcher.checkAlone(statement);
+    }
+
+    @Override
     public boolean isStandby() {
         return context.role.isStandby();
     }

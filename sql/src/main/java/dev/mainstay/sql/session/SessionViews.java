@@ -143,7 +143,10 @@ final class SessionViews implements ServerRows {
             case "pg_locks" -> new LockView(sessions, null).rows();
             case "pg_stat_statements" -> sessions.statements.shortRows();
             case SessionSlots.REQUEST -> SessionSlots.activeRows(sessions);
-            default -> SessionSignals.handle(sessions, question);
+            default ->
+                    SubscriptionSignals.isRequest(question)
+                            ? SubscriptionSignals.handle(sessions, question)
+                            : SessionSignals.handle(sessions, question);
         };
     }
 
@@ -171,7 +174,12 @@ final class SessionViews implements ServerRows {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         for (var session : sessions.open()) {
             var row = row(session.activity());
-            row.put("backend_type", session.replication() == null ? "client backend" : "walsender");
+            var type = session.replication() == null ? "client backend" : "walsender";
+            row.put(
+                    "backend_type",
+                    sessions.subscriptions.containsKey(session.processId())
+                            ? "logical replication worker"
+                            : type);
             rows.add(row);
         }
         return rows;

@@ -48,6 +48,10 @@ public final class Sessions implements Backends, AutoCloseable {
     private final long startMicros = SessionClock.micros();
     private final Map<Integer, DatabaseCounters> counters = new ConcurrentHashMap<>();
     final StatementTimes statements = new StatementTimes();
+
+    /// The sessions of this node's subscription workers, by process id.
+    final Map<Integer, SubscriptionSession> subscriptions = new ConcurrentHashMap<>();
+
     private final LsnTimeline written = new LsnTimeline();
 
     /// @param node the node's number in the cluster, 0 to 2047

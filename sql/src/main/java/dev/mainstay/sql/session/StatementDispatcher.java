@@ -251,7 +251,7 @@ final class StatementDispatcher {
         };
     }
 
-    private void checkAlone(String tag) {
+    void checkAlone(String tag) {
         if (context.block.isOpen() || (context.isInImplicitBlock && !context.isInside())) {
             throw new SqlException(
                     SqlState.ACTIVE_SQL_TRANSACTION,

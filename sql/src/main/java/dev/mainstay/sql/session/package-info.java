@@ -19,6 +19,8 @@
 /// - LISTEN and NOTIFY: [ListenState], [NotificationBroadcast], [NotificationHub],
 ///   [NotificationQueue].
 /// - Replication: [ReplicationCommands], [SessionSlots].
+/// - Subscriptions: [SubscriptionSession], [SubscriptionChanges], [SubscriptionClient],
+///   [SubscriptionStatus], [SubscriptionSignals].
 /// - Interrupts: [Cancellation], [InterruptScope], [SessionSignals], [SessionWatchdog],
 ///   [LsnTimeline].
 /// - Monitoring: [SessionViews], [ProgressViews], [LockView], [SessionActivity], [StatementTimes],

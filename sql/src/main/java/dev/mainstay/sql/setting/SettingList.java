@@ -74,7 +74,9 @@ public final class SettingList {
                     "max_replication_slots",
                     "max_slot_wal_keep_size",
                     "recovery_min_apply_delay",
-                    "synchronous_standby_names");
+                    "synchronous_standby_names",
+                    "wal_receiver_timeout",
+                    "wal_retrieve_retry_interval");
 
     /// The settings that only superusers and members of `pg_read_all_settings` may read.
     public static final Set<String> RESTRICTED =

@@ -9,6 +9,7 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -423,7 +424,8 @@ final class ClusterTables {
                         .collect(Collectors.joining(", "));
         var down = silent.isEmpty() ? "" : "; does not answer: " + silent;
         var archive = cluster(request).archive();
-        var problems = archive == null ? List.<String>of() : archive.problems();
+        var problems = new ArrayList<>(archive == null ? List.of() : archive.problems());
+        problems.addAll(SubscriptionTables.problems(request));
         String status;
         String detail;
         if (reachable < majority || leader == null) {

@@ -82,6 +82,7 @@ public final class SystemCatalog implements SystemTables {
         tables.put("pg_timezone_names", ServerTables::timeZones);
         PublicationTables.addTo(tables);
         ClusterTables.addTo(tables);
+        SubscriptionTables.addTo(tables);
         for (var name :
                 new String[] {
                     "pg_cursors",

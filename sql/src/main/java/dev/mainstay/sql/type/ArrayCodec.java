@@ -89,7 +89,7 @@ public record ArrayCodec(PgType element) implements Codec {
         if (flags != 0 && flags != 1) {
             throw new SqlException(SqlState.INVALID_BINARY_REPRESENTATION, "invalid array flags");
         }
-        if (oid != element.oid()) {
+        if (BinaryInput.isOtherType(oid, element)) {
             var other = Types.of(oid);
             throw new SqlException(
                     SqlState.DATATYPE_MISMATCH,

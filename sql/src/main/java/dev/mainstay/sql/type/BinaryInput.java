@@ -26,6 +26,15 @@ public final class BinaryInput {
         return ByteBuffer.wrap(binary);
     }
 
+    /// Whether the oid in an array or a row proves that the value has another type. As in
+    /// PostgreSQL, the oid of a user's type proves nothing, because the value may come from another
+    /// server.
+    static boolean isOtherType(int oid, PgType expected) {
+        return oid != expected.oid()
+                && Integer.compareUnsigned(oid, Oids.FIRST_USER_OID) < 0
+                && expected.oid() < Oids.FIRST_USER_OID;
+    }
+
     public static SqlException tooShort() {
         return new SqlException(SqlState.PROTOCOL_VIOLATION, "insufficient data left in message");
     }

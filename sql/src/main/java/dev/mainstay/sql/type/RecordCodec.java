@@ -103,7 +103,7 @@ public record RecordCodec(int type, List<Field> fields) implements Codec {
                 continue;
             }
             int oid = in.getInt();
-            if (oid != field.type().oid()) {
+            if (BinaryInput.isOtherType(oid, field.type())) {
                 throw new SqlException(
                         SqlState.DATATYPE_MISMATCH,
                         "binary data has type %d instead of expected %d in record column %d"

@@ -24,6 +24,7 @@ public final class CatalogPrefix {
     public static final byte ROLE_SETTINGS = 's';
     public static final byte TYPE = 't';
     public static final byte ROLE = 'u';
+    public static final byte SUBSCRIPTION = 'v';
     public static final byte EXTENSION = 'x';
 
     /// The oid of a database follows, and then the letter of one of that database's own objects.
@@ -61,6 +62,9 @@ public final class CatalogPrefix {
 
     /// A note that a row has received another primary key.
     public static final byte MOVED_ROW = 'V';
+
+    /// How far a subscription has come.
+    public static final byte SUBSCRIPTION_STATE = 'W';
 
     private CatalogPrefix() {}
 }

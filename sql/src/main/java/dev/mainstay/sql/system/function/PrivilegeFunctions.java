@@ -193,7 +193,7 @@ final class PrivilegeFunctions {
         var relation = call.env().catalog().relation(target.object());
         return target.catalog() == BuiltInObjects.CLASS_RELATION
                 && relation != null
-                && AccessControl.isPublic(relation);
+                && AccessControl.isPublic(relation, target.column());
     }
 
     private record Wanted(AclPrivilege privilege, boolean withOption) {

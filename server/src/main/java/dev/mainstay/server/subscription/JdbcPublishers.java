@@ -1,0 +1,90 @@
+package dev.mainstay.server.subscription;
+
+import dev.mainstay.sql.catalog.Subscription;
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.service.Publishers;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/// Serves the requests of DDL to a publisher. Each request runs on a thread of its own, so that the
+/// statement can be cancelled while the publisher is silent.
+public final class JdbcPublishers implements Publishers {
+    private static final long POLL_MILLIS = 50;
+
+    @Override
+    public Published describe(Subscription subscription) {
+        try (var publisher = await(() -> new PublisherConnection(subscription))) {
+            return await(publisher::describe);
+        }
+    }
+
+    @Override
+    public long createSlot(Subscription subscription) {
+        try (var publisher = await(() -> new PublisherConnection(subscription))) {
+            return await(
+                    () -> publisher.createSlot(Objects.requireNonNull(subscription.slot()), false));
+        }
+    }
+
+    @Override
+    public void dropSlot(Subscription subscription) {
+        var slot = Objects.requireNonNull(subscription.slot());
+        var what =
+                "could not connect to publisher when attempting to drop replication slot \""
+                        + slot
+                        + "\"";
+        try (var publisher = await(() -> new PublisherConnection(subscription, what))) {
+            await(() -> {
+                publisher.dropSlot(slot);
+                return slot;
+            });
+        } catch (SqlException e) {
+            throw e.isInterrupt()
+                    ? e
+                    : e.withCode(SqlState.CONNECTION_FAILURE.code())
+                            .withHint(
+                                    "Use ALTER SUBSCRIPTION ... DISABLE to disable the"
+                                        + " subscription, and then use ALTER SUBSCRIPTION ... SET"
+                                        + " (slot_name = NONE) to disassociate it from the slot.");
+        }
+    }
+
+    private static <T> T await(Supplier<T> request) {
+        var answer = CompletableFuture.supplyAsync(request, Thread::startVirtualThread);
+        boolean isAbandoned = true;
+        try {
+            while (true) {
+                Interrupts.check();
+                try {
+                    var result = answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+                    isAbandoned = false;
+                    return result;
+                } catch (TimeoutException _) {
+                    // The loop looks for a cancel request.
+                }
+            }
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof SqlException failure
+                    ? failure
+                    : new IllegalStateException(e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw SubscriptionWorker.stopped();
+        } finally {
+            if (isAbandoned) {
+                var _ =
+                        answer.thenAccept(late -> {
+                            if (late instanceof PublisherConnection connection) {
+                                connection.close();
+                            }
+                        });
+            }
+        }
+    }
+}

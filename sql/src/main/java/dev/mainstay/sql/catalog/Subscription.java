@@ -1,0 +1,72 @@
+package dev.mainstay.sql.catalog;
+
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A subscription; a row of `pg_subscription`. The catalogs of all databases have it. How far it
+/// has come is no part of the catalog: see `subscription.SubscriptionStore`.
+///
+/// @param connInfo libpq's connection string, which may contain a password
+/// @param slot the replication slot at the publisher; null for NONE
+/// @param cluster the id of the cluster that has created or last enabled it
+/// @param version grows with each ALTER SUBSCRIPTION, so that the worker restarts
+public record Subscription(
+        int oid,
+        int database,
+        String name,
+        int owner,
+        String connInfo,
+        @Nullable String slot,
+        List<String> publications,
+        Options options,
+        long cluster,
+        long version)
+        implements CatalogObject {
+
+    /// Says why an enabled subscription has no worker; see [#isEnabledIn].
+    public static final String RESTORED =
+            "it was restored from another cluster, which may still use its replication slot; ALTER"
+                    + " SUBSCRIPTION ... ENABLE takes the slot over";
+
+    /// The stored options of `WITH (…)`.
+    public record Options(
+            boolean isEnabled,
+            boolean isBinary,
+            boolean isStreaming,
+            boolean disablesOnError,
+            String synchronousCommit) {}
+
+    public Subscription {
+        publications = List.copyOf(publications);
+    }
+
+    /// Returns the subscriptions of all databases.
+    public static List<Subscription> all(CatalogView catalog) {
+        return catalog.objects(CatalogPrefix.SUBSCRIPTION).stream()
+                .map(Subscription.class::cast)
+                .toList();
+    }
+
+    public static @Nullable Subscription find(CatalogView catalog, int oid) {
+        return all(catalog).stream().filter(one -> one.oid == oid).findAny().orElse(null);
+    }
+
+    /// Whether the cluster with this id runs a worker. A cluster that was restored from a backup
+    /// has a new id, and must not move the slot of the original.
+    public boolean isEnabledIn(long clusterId) {
+        return options.isEnabled && cluster == clusterId;
+    }
+
+    @Override
+    public Key key() {
+        return CatalogKeys.object(CatalogPrefix.SUBSCRIPTION, oid);
+    }
+
+    /// Leaves out the connection string, so that no message shows a password.
+    @Override
+    public String toString() {
+        return "subscription \"" + name + "\"";
+    }
+}

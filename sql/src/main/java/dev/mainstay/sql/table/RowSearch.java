@@ -1,0 +1,156 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.row.LargeValue;
+import dev.mainstay.sql.txn.KeyCursor;
+import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.RowLockMode;
+import dev.mainstay.sql.txn.Transaction;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds and locks one of a table's newest rows by the values of some columns, for [ReplicaWriter].
+/// NULL matches NULL. It uses the index that begins with most of the columns, and else scans the
+/// table.
+final class RowSearch {
+    private final TableLayout layout;
+    private final Transaction transaction;
+
+    /// A locked row, whose large values are references.
+    static final class Found {
+        final byte[] key;
+        final @Nullable Object[] row;
+
+        private Found(byte[] key, @Nullable Object[] row) {
+            this.key = key;
+            this.row = row;
+        }
+    }
+
+    RowSearch(TableLayout layout, Transaction transaction) {
+        this.layout = layout;
+        this.transaction = transaction;
+    }
+
+    /// Returns null if no row matches.
+    ///
+    /// @param wanted the values by attribute number
+    @Nullable Found lock(Map<Integer, @Nullable Object> wanted, RowLockMode strength) {
+        var primary = layout.primary();
+        if (primary != null && usableParts(primary, wanted) == primary.index().parts().size()) {
+            return lockIfMatching(prefix(primary, wanted), wanted, strength);
+        }
+        while (true) {
+            var key = find(wanted);
+            var found = key == null ? null : lockIfMatching(key, wanted, strength);
+            if (key == null || found != null) {
+                return found;
+            }
+        }
+    }
+
+    private @Nullable Found lockIfMatching(
+            byte[] key, Map<Integer, @Nullable Object> wanted, RowLockMode strength) {
+        transaction.lock(key, strength, LockWait.BLOCK);
+        var stored = transaction.getNewest(key);
+        if (stored == null) {
+            transaction.releaseLock(key);
+            return null;
+        }
+        @Nullable Object[] row = layout.decode(key, stored.value(), stored.offset(), transaction);
+        if (!isEqual(row, wanted)) {
+            return null;
+        }
+        transaction.readSet().expectRevision(key, stored.revision());
+        return new Found(key, row);
+    }
+
+    /// Returns a matching row's key. Of rows such as `1.0` and `1.00` it prefers the identical one,
+    /// which is the row that the publisher has changed.
+    private byte @Nullable [] find(Map<Integer, @Nullable Object> wanted) {
+        var index = bestIndex(wanted);
+        var from = index == null ? layout.rowPrefix() : prefix(index, wanted);
+        byte[] equal = null;
+        try (var cursor = transaction.scanNewest(from, IndexKeys.endOfPrefix(from))) {
+            while (cursor.next()) {
+                Interrupts.check();
+                var found = rowAt(cursor, index);
+                if (found != null && isEqual(found.row, wanted)) {
+                    equal = found.key.clone();
+                    if (wanted.keySet().stream()
+                            .allMatch(column ->
+                                    TableLayout.isSame(
+                                            found.row[column - 1], wanted.get(column)))) {
+                        break;
+                    }
+                }
+            }
+        }
+        return equal;
+    }
+
+    private @Nullable Found rowAt(KeyCursor cursor, @Nullable IndexKeys index) {
+        if (index == null || index.index().holdsRows()) {
+            return new Found(
+                    cursor.key(),
+                    layout.decode(cursor.key(), cursor.value(), cursor.valueOffset(), transaction));
+        }
+        var key =
+                IndexKeys.rowKey(
+                        layout.table().storage(),
+                        cursor.key(),
+                        cursor.value(),
+                        cursor.valueOffset());
+        var stored = transaction.getNewest(key);
+        return stored == null
+                ? null
+                : new Found(key, layout.decode(key, stored.value(), stored.offset(), transaction));
+    }
+
+    private boolean isEqual(@Nullable Object[] row, Map<Integer, @Nullable Object> wanted) {
+        for (var column : wanted.entrySet()) {
+            int position = column.getKey() - 1;
+            if (!layout.types()
+                    .get(position)
+                    .codec()
+                    .isEqual(LargeValue.resolve(row[position]), column.getValue())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private @Nullable IndexKeys bestIndex(Map<Integer, @Nullable Object> wanted) {
+        return Stream.concat(Stream.ofNullable(layout.primary()), layout.secondary().stream())
+                .filter(keys -> keys.index().isValid() && keys.index().predicate() == null)
+                .filter(keys -> usableParts(keys, wanted) > 0)
+                .max(
+                        Comparator.comparing((IndexKeys keys) ->
+                                        keys.index().isUnique()
+                                                && usableParts(keys, wanted)
+                                                        == keys.index().parts().size())
+                                .thenComparingInt(keys -> usableParts(keys, wanted)))
+                .orElse(null);
+    }
+
+    /// Returns how many of an index's first columns have a wanted value.
+    private static int usableParts(IndexKeys keys, Map<Integer, @Nullable Object> wanted) {
+        var parts = keys.index().parts();
+        int count = 0;
+        while (count < parts.size() && wanted.containsKey(parts.get(count).column())) {
+            count++;
+        }
+        return count;
+    }
+
+    private static byte[] prefix(IndexKeys keys, Map<Integer, @Nullable Object> wanted) {
+        @Nullable Object[] values = new @Nullable Object[usableParts(keys, wanted)];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = wanted.get(keys.index().parts().get(i).column());
+        }
+        return keys.checked(keys.prefix(new KeyBuilder(), values, values.length));
+    }
+}
