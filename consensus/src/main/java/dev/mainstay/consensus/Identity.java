@@ -19,6 +19,9 @@ import java.util.UUID;
 /// other: a member does not start without its log, or with a state that has another disk id.
 public final class Identity {
 
+    /// This file exists on a node that is no Raft member, and says whom the node follows.
+    public static final String FOLLOW_FILE = "follow";
+
     private static final String FILE = "identity";
 
     /// This file exists once the group has removed the member. Its text is for the operator.
@@ -181,6 +184,20 @@ public final class Identity {
         }
     }
 
+    /// Gives the directory of a stopped node to a member that has never run, and keeps the disk id,
+    /// so that the new member starts from the state that is there. The caller has deleted the old
+    /// member's Raft log. Repeating this after a crash is safe.
+    public static Identity reassign(Path directory, Bootstrap who)
+            throws IOException, CannotStartException {
+        var file = directory.resolve(FILE);
+        var next =
+                new Identity(directory, who, load(directory, file, List.of(), false).diskId, true);
+        Files.deleteIfExists(directory.resolve(Bootstrap.FOUNDERS));
+        who.write(directory);
+        DurableFiles.replace(file, next.text().getBytes(StandardCharsets.UTF_8));
+        return next;
+    }
+
     /// Returns whether the group has removed the member that owns this directory.
     public static boolean isRemoved(Path directory) {
         return Files.exists(directory.resolve(REMOVED));
@@ -217,8 +234,23 @@ public final class Identity {
         return new UUID(GROUP_UUID_HIGH, group);
     }
 
+    /// Returns the directory of the [EntryFiles] of a node that pulls its entries.
+    public Path pulledDirectory() {
+        return directory.resolve("pulled");
+    }
+
+    /// Returns the directory that holds this node's entries, whether or not it is a Raft member.
+    public Path entryDirectory() {
+        return Files.exists(directory.resolve(FOLLOW_FILE))
+                ? pulledDirectory()
+                : currentDirectory();
+    }
+
+    /// Returns whether the directory has a Raft log, or the entries of a node that never votes.
     public boolean hasLog() {
-        return Files.exists(currentDirectory().resolve("raft-meta"));
+        return Files.exists(currentDirectory().resolve("raft-meta"))
+                || (Files.exists(directory.resolve(FOLLOW_FILE))
+                        && Files.exists(pulledDirectory()));
     }
 
     public Path directory() {

@@ -24,6 +24,8 @@ public sealed interface ProposalFailure {
         TIMED_OUT,
         SHUTTING_DOWN,
         /// The command does not fit into an entry, on any member.
-        TOO_LARGE
+        TOO_LARGE,
+        /// The cluster is a standby, or has been fenced. Only the proposer's own node says so.
+        READ_ONLY
     }
 }

@@ -61,6 +61,11 @@ public interface ReplicatedLog extends AutoCloseable {
 
     MemberStatus status();
 
+    /// Returns null on a Raft member.
+    default @Nullable PullStatus pullStatus() {
+        return null;
+    }
+
     /// Returns the term in which this member leads and is ready, else 0. Cheaper than [#status],
     /// for checks on every statement. The same nonzero result twice means that nobody else led in
     /// between.

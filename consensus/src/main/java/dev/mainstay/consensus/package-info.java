@@ -7,10 +7,11 @@
 /// - Interfaces: [ReplicatedLog], [StateMachine], [LogListener], [Peers], [PeerEncryption],
 ///   [LogSettings].
 /// - Writes: [GroupCommit], [Entry], [EntryCodec], [Footprint], [ProposalFailure].
-/// - The stream of committed entries: [EntrySource], [CommittedEntry], [EntriesGoneException].
+/// - The stream of committed entries: [EntrySource], [CommittedEntry], [EntriesGoneException]. A
+///   node that pulls them keeps them in [EntryFiles] ([EntryFile]), and reports a [PullStatus].
 /// - Reads: [ReadIndexRounds], [ReadIndex].
 /// - Members: [Member], [MemberId], [Membership], [MemberStatus], [Role], [LeadershipOffer],
-///   [IsolationDetector], [ReplicationThread].
+///   [IsolationDetector], [ReplicationThread], [MembershipText].
 /// - The data directory: [Bootstrap], [Identity], [Ballast], [DurableFiles].
 /// - Positions and retention: [LogIndex], [LogPosition], [LogHolds].
 /// - Errors and tools: [CannotStartException], [LogOperationException], [IdleAwareTimer],

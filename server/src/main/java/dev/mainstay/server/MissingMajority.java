@@ -42,7 +42,8 @@ final class MissingMajority {
         } else if (System.nanoTime() - ledAt > WARN_AFTER_NANOS && warnings.isDue()) {
             var silent = new ArrayList<String>();
             for (var report : gateway.members().collectReports(POLL_TIMEOUT)) {
-                if (report.role().equals("down")) {
+                if (report.role().equals("down")
+                        && !gateway.membership().isReplica(report.member().id())) {
                     silent.add(report.member().id().name());
                 }
             }

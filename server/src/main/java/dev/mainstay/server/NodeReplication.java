@@ -11,6 +11,10 @@ import dev.mainstay.consensus.ratis.RatisLog;
 import dev.mainstay.server.cli.MemberAddresses;
 import dev.mainstay.server.cli.VersionProvider;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.follow.EntryService;
+import dev.mainstay.server.follow.FollowFile;
+import dev.mainstay.server.follow.LocalSource;
+import dev.mainstay.server.follow.PulledLog;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.group.GroupStateMachine;
@@ -20,6 +24,8 @@ import dev.mainstay.server.peer.PeerService;
 import dev.mainstay.server.peer.ServedCheckpoints;
 import dev.mainstay.server.restore.StoreFiles;
 import dev.mainstay.server.security.Tls;
+import dev.mainstay.server.site.ForkImages;
+import dev.mainstay.server.site.SiteService;
 import dev.mainstay.server.transport.GrpcPort;
 import dev.mainstay.server.transport.Halt;
 import dev.mainstay.server.transport.NodeThreads;
@@ -49,6 +55,7 @@ final class NodeReplication {
     final PeerLinks links;
     final ServedCheckpoints checkpoints;
     final ReplicatedLog log;
+    final LocalSource source;
     private final ExposureCheck exposure;
     private final @Nullable RaftTls raftTls;
 
@@ -92,8 +99,32 @@ final class NodeReplication {
         exposure = ExposureCheck.check(config, identity, machine.store());
         raftTls = RaftTls.of(tls, config.security(), identity, machine::store);
         var settings = logSettings(raftTls == null ? PeerEncryption.NONE : raftTls);
-        log = RatisLog.start(settings, identity, machine, gateway.listener(), links);
+        var following = FollowFile.open(config.directory());
+        log =
+                following == null
+                        ? RatisLog.start(settings, identity, machine, gateway.listener(), links)
+                        : openPulledLog(settings, following);
         gateway.start(new GroupGateway.Dependencies(log, machine, feed, links, log::isDiskFull));
+        source = new LocalSource(gateway, log, identity, config.raft().electionTimeout());
+        if (log instanceof PulledLog pulled) {
+            pulled.start();
+        }
+    }
+
+    private PulledLog openPulledLog(LogSettings settings, FollowFile file) throws IOException {
+        var self = MemberAddresses.member(identity.member(), config);
+        var images = new ForkImages(config.directory(), identity.group(), machine::store);
+        return new PulledLog(
+                new PulledLog.Parts(
+                        identity,
+                        self,
+                        settings,
+                        file,
+                        machine,
+                        links,
+                        images,
+                        gateway::markProven),
+                gateway.listener());
     }
 
     private void checkFormat() throws CannotStartException {
@@ -177,6 +208,14 @@ final class NodeReplication {
                         gateway,
                         checkpoints,
                         threads.eventLoop());
-        return List.of(peers.bindService(), peers.termService(), peers.readAheadService());
+        var entries =
+                new EntryService(
+                        source, gateway, machine.appliedIndex(), _ -> {}, threads::isStopping);
+        return List.of(
+                new SiteService(gateway).definition(),
+                entries.definition(),
+                peers.bindService(),
+                peers.termService(),
+                peers.readAheadService());
     }
 }

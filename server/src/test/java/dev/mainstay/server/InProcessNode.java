@@ -1,15 +1,27 @@
 package dev.mainstay.server;
 
 import dev.mainstay.client.Mainstay;
+import dev.mainstay.client.proto.AdminGrpc;
+import dev.mainstay.client.proto.ChangeMembersRequest;
+import dev.mainstay.client.proto.NewMember;
 import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.ratis.LocalGroup;
+import dev.mainstay.server.admin.TextCalls;
 import dev.mainstay.server.cli.MemberAddresses;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.follow.FollowFile;
+import dev.mainstay.server.follow.Following;
+import dev.mainstay.server.follow.Probe;
 import dev.mainstay.server.security.Tls;
+import io.grpc.Channel;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
@@ -17,6 +29,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /// The configuration of a whole node in the test's process, on free ports of the loopback address.
 ///
@@ -69,6 +82,84 @@ record InProcessNode(Path file, NodeConfig config) {
             database.put("greeting", "hello");
         }
         return started;
+    }
+
+    /// Starts this node empty as a node that pulls its entries, and adds it through `member`.
+    Node join(InProcessNode member, MemberId self, Following following) throws Exception {
+        new Bootstrap(self, 1, List.of()).write(config.directory());
+        FollowFile.write(config.directory(), following);
+        var node = Node.start(config);
+        var own = MemberAddresses.member(self, config);
+        var add =
+                NewMember.newBuilder()
+                        .setName(self.name())
+                        .setId(self.number())
+                        .setSqlAddress(own.sqlAddress())
+                        .setGrpcAddress(own.grpcAddress())
+                        .setRaftAddress(own.raftAddress())
+                        .setHttpAddress(own.httpAddress());
+        var _ =
+                member.call(channel ->
+                        AdminGrpc.newBlockingStub(channel)
+                                .changeMembers(
+                                        ChangeMembersRequest.newBuilder().setAdd(add).build()));
+        return node;
+    }
+
+    interface Call<T> {
+        T run(Channel channel) throws Exception;
+    }
+
+    <T> T call(Call<T> call) throws Exception {
+        var channel =
+                Grpc.newChannelBuilder(address(), InsecureChannelCredentials.create()).build();
+        try {
+            return call.run(channel);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    Probe probe() throws Exception {
+        return call(channel -> Probe.ask(channel, Probe.Request.of(0), Duration.ofMinutes(1)));
+    }
+
+    Map<String, String> sites(String method, Map<String, String> request) throws Exception {
+        return call(
+                channel -> TextCalls.SITES.call(channel, method, request, Duration.ofMinutes(2)));
+    }
+
+    /// Waits until a statement returns `expected`. The node may be starting meanwhile.
+    void awaitSql(String text, String expected) throws InterruptedException {
+        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        while (true) {
+            String found;
+            try {
+                found = sql(text);
+            } catch (SQLException e) {
+                found = e.getSQLState() + " " + e.getMessage();
+            }
+            if (expected.equals(found)) {
+                return;
+            }
+            if (System.nanoTime() - deadline > 0) {
+                throw new AssertionError(
+                        "%s: %s returns %s, not %s"
+                                .formatted(config.name(), text, found, expected));
+            }
+            Thread.sleep(50);
+        }
+    }
+
+    /// Returns the status of a health check.
+    int health(String path) throws IOException {
+        var url = URI.create("http://127.0.0.1:" + config.listen().httpPort() + path).toURL();
+        var connection = (HttpURLConnection) url.openConnection();
+        try {
+            return connection.getResponseCode();
+        } finally {
+            connection.disconnect();
+        }
     }
 
     String address() {

@@ -68,13 +68,26 @@ public final class AuthoritySharing {
         }
         try {
             for (var member : gateway.membership().members()) {
-                if (!member.id().equals(gateway.status().self())) {
+                if (!member.id().equals(gateway.status().self())
+                        && !sparesLeader(gateway, member)) {
                     offer(member, channels.apply(member));
                 }
             }
         } finally {
             isOffering.set(false);
         }
+    }
+
+    /// Returns whether an offer would pass between the leader and a cascading replica, although
+    /// another voter can relay the keys.
+    private static boolean sparesLeader(Gateway gateway, Member member) {
+        var members = gateway.membership();
+        var status = gateway.status();
+        return members.voters().size() > 1
+                && (status.isLeader()
+                        ? members.isCascading(member.id())
+                        : members.isCascading(status.self())
+                                && member.id().equals(status.leader()));
     }
 
     private void offer(Member member, Channel channel) {

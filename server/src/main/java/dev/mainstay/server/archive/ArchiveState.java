@@ -7,6 +7,8 @@ import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.server.group.SettingCache;
+import dev.mainstay.server.group.Timelines;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.Verdict;
@@ -39,6 +41,7 @@ final class ArchiveState {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(7);
 
     private final Gateway gateway;
+    private final SettingCache<Timelines> timelines;
 
     /// A restore point that waits for the archiver.
     record PendingPoint(String setting, long lsn, String name) {}
@@ -50,6 +53,7 @@ final class ArchiveState {
 
     ArchiveState(Gateway gateway) {
         this.gateway = gateway;
+        timelines = new SettingCache<>(gateway::store, Timelines::of);
     }
 
     static long nowMicros() {
@@ -71,7 +75,9 @@ final class ArchiveState {
     /// Identifies the line of log entries that this cluster writes. A status with another owner was
     /// inherited, and its timeline must be left alone.
     String owner() {
-        return HexFormat.of().toHexDigits(gateway.clusterId());
+        long timeline = timelines.get().current();
+        return HexFormat.of().toHexDigits(gateway.clusterId())
+                + (timeline == 0 ? "" : "." + HexFormat.of().toHexDigits(timeline));
     }
 
     ArchiveStatus status() {

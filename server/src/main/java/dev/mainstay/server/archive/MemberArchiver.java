@@ -48,7 +48,8 @@ final class MemberArchiver implements ArchiveTask {
 
     /// Returns whether this node is a member whose work the leader can ask for.
     static boolean takesPart(Gateway gateway) {
-        return gateway.membership().find(gateway.status().self()).isPresent();
+        return !gateway.isReadOnly()
+                && gateway.membership().find(gateway.status().self()).isPresent();
     }
 
     /// Returns why this member is [locked out][ArchiverReport#isLockedOut] of a timeline; null if

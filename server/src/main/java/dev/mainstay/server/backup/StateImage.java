@@ -1,23 +1,34 @@
 package dev.mainstay.server.backup;
 
+import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.statemachine.Digest;
 import dev.mainstay.statemachine.MvccStore;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.StoreSettings;
+import dev.mainstay.statemachine.apply.Fence;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.mvcc.MalformedBytesException;
+import dev.mainstay.statemachine.mvcc.MetaRows;
+import dev.mainstay.statemachine.mvcc.Position;
+import dev.mainstay.statemachine.mvcc.StateReader;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.RocksByteStore;
 import dev.mainstay.statemachine.storage.RocksSettings;
 import dev.mainstay.statemachine.storage.StorageFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /// Operations on a directory that holds a whole state and is not in use by a node.
 public final class StateImage {
@@ -80,7 +91,12 @@ public final class StateImage {
             if (digest.state() != store.digest().state()) {
                 throw new IOException("the state in " + directory + " is damaged");
             }
-            leaveTimeline(store);
+            // A copy of an old primary takes writes again.
+            removeSetting(store, Fence.SETTING);
+            // The new cluster begins a timeline of its own in the archive, even if `node.group`
+            // gives
+            // it the old cluster's id.
+            removeSetting(store, ARCHIVE_STATUS);
             store.advance(store.position().index() + 1, FIRST_TERM);
             var _ = store.flush();
             return digest;
@@ -89,21 +105,53 @@ public final class StateImage {
         }
     }
 
-    /// Makes the state forget its place in the archive, so that the new cluster begins a timeline
-    /// of its own even if `node.group` gives it the old cluster's id.
-    private static void leaveTimeline(Store store) {
+    private static void removeSetting(Store store, String name) {
+        byte[] value;
         try (var view = store.openReadView()) {
-            if (view.setting(ARCHIVE_STATUS) == null) {
-                return;
-            }
+            value = view.setting(name);
+        }
+        if (value == null) {
+            return;
         }
         var at = store.position();
         // The id must be the same on all members, and new: a state may be restored more than once.
         var command =
-                new Command.PutSetting(
-                        new TxnId(-1, at.index()), at.revision(), ARCHIVE_STATUS, null, null);
+                new Command.PutSetting(new TxnId(-1, at.index()), at.revision(), name, null, value);
         var encoded = List.of(ByteBuffer.wrap(CommandCodec.encode(command)));
         var _ = store.apply(at.index() + 1, at.term(), at.micros(), encoded, _ -> false);
+    }
+
+    /// Sets the log position of the state in `directory` back. The caller knows that the entries in
+    /// between have changed nothing.
+    public static void rewind(Path directory, long index, long term) {
+        try (var bytes = RocksByteStore.open(directory, SMALL);
+                var batch = bytes.newBatch()) {
+            var metadata = new StateReader(bytes).metadata();
+            var at = metadata.position();
+            var earlier =
+                    metadata.withPosition(
+                            new Position(index, term, at.revision(), at.lsn(), at.micros()));
+            batch.put(ColumnFamily.META, MetaRows.metadata(), earlier.encode());
+            bytes.write(batch);
+            bytes.flush();
+        }
+    }
+
+    /// Writes the checkpoint in `image` durably as the backup `file`.
+    public static void writeBackup(Path image, long cluster, Path file) throws IOException {
+        var header = describe(image, cluster);
+        var partial = file.resolveSibling(file.getFileName() + ".new");
+        try (var channel =
+                FileChannel.open(
+                        partial,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        StandardOpenOption.WRITE)) {
+            BackupFile.write(header, image, Channels.newOutputStream(channel));
+            channel.force(true);
+        }
+        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.syncDirectory(Objects.requireNonNull(file.getParent()));
     }
 
     /// Opens the state for writing.

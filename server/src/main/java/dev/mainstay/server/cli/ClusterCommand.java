@@ -95,6 +95,24 @@ final class ClusterCommand {
     }
 
     @Command(
+            name = "add",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Adds a node to the running cluster, with the next name and the next ports.")
+    int add(
+            @Option(names = "--replica", description = "The node gets no vote.") boolean isReplica,
+            @Option(
+                            names = "--upstream",
+                            paramLabel = "NAME",
+                            description =
+                                    "The node is a replica that follows this node instead of the"
+                                            + " leader.")
+                    @Nullable String upstream)
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
+        return cluster().add(upstream == null && isReplica ? "" : upstream);
+    }
+
+    @Command(
             name = "status",
             mixinStandardHelpOptions = true,
             description =

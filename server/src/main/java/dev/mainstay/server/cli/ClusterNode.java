@@ -20,6 +20,9 @@ final class ClusterNode {
     private static final long JOURNAL_BYTES_MAX = 64L << 20;
     private static final int TAIL_BYTES = 16 << 10;
 
+    /// The file that marks a node that `cluster add` has added as a replica.
+    private static final String REPLICA = "replica";
+
     private final Path folder;
     private final NodeConfig config;
     private final MemoryPlan memory;
@@ -48,6 +51,28 @@ final class ClusterNode {
     /// Connects to the node's admin service. The caller closes it.
     RemoteAdmin admin() throws CommandFailure {
         return new RemoteAdmin(grpcAddress(), ConnectionOptions.inside(config.directory()));
+    }
+
+    /// Like [#admin], and also presents the node's certificate, which calls between nodes need.
+    RemoteAdmin adminAsMember() throws CommandFailure {
+        return new RemoteAdmin(grpcAddress(), ConnectionOptions.asMember(config));
+    }
+
+    /// Returns null for a voter. For a replica, returns its upstream's name, or "" if it follows
+    /// the leader.
+    @Nullable String replicaOf() throws IOException {
+        return Files.exists(folder.resolve(REPLICA))
+                ? Files.readString(folder.resolve(REPLICA))
+                : null;
+    }
+
+    boolean isReplica() {
+        return Files.exists(folder.resolve(REPLICA));
+    }
+
+    /// See [#replicaOf].
+    void setReplicaOf(String upstream) throws IOException {
+        Files.writeString(folder.resolve(REPLICA), upstream);
     }
 
     /// Returns the process started last, running or not; empty if it was stopped on purpose.

@@ -98,6 +98,15 @@ final class ConnectionOptions {
         return access;
     }
 
+    /// Like [#inside], with the node's certificate if it has one.
+    static ConnectionOptions asMember(NodeConfig node) {
+        var access = inside(node.directory());
+        if (node.security().certificate() != null) {
+            access.useCertificateOf(node.security());
+        }
+        return access;
+    }
+
     /// Returns an interceptor that adds the credentials to each call.
     ClientInterceptor identity(Channel channel, String endpoint) throws CommandFailure {
         var headers = new Metadata();

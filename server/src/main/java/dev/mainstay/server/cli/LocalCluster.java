@@ -4,11 +4,11 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.server.backup.InitialState;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.NodeConfig;
-import dev.mainstay.server.security.PrivateFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -208,7 +208,7 @@ final class LocalCluster {
 
     private void refuseWithoutMajority(List<ClusterNode> started, List<ClusterNode> dead)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
-        var nodes = participants();
+        var nodes = participants().stream().filter(node -> !node.isReplica()).toList();
         int running = 0;
         for (var node : nodes) {
             running += node.isRunning() ? 1 : 0;
@@ -226,7 +226,7 @@ final class LocalCluster {
             if (node.state() == OsProcess.State.RUNNING) {
                 var report = node.report();
                 if (report.isPresent()
-                        && report.get().role().equals("leader")
+                        && report.get().role().endsWith("leader")
                         && report.get().isReady()) {
                     return node.name();
                 }
@@ -346,7 +346,7 @@ final class LocalCluster {
         try (var _ = DirectoryLock.take(folder.path())) {
             requireMajorityWithout(node);
             stop(List.of(node));
-            try (var remote = awaitLeader(node).admin()) {
+            try (var remote = awaitLeader(node.name()).adminAsMember()) {
                 remote.remove(node.name());
                 var self = rejoin(node, remote);
                 say(
@@ -358,38 +358,32 @@ final class LocalCluster {
         return 0;
     }
 
-    /// Erases a stopped node, and makes it join the cluster behind `remote`.
+    /// See [LocalJoin#rejoin].
     Member rejoin(ClusterNode node, RemoteAdmin remote)
+            throws CommandFailure, IOException, InterruptedException {
+        return new LocalJoin(folder, starter, launch).rejoin(node, remote);
+    }
+
+    /// See [LocalJoin#add].
+    int add(@Nullable String replicaOf)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
-        node.erase();
-        PrivateFiles.createFolder(node.config().directory());
-        var self = MemberAddresses.newMember(node.config());
-        starter.writeBootstrap(
-                node.config().directory(),
-                new BootstrapOptions(folder.read().group(), self.id(), List.of()));
-        PortCheck.check(node.config());
-        node.start();
-        awaitAnswer(node, System.nanoTime());
-        say(node.name() + " runs, and is a member once it has the others' data");
-        remote.add(self, () -> requireRunning(node));
-        return self;
+        var _ = folder.read();
+        try (var _ = DirectoryLock.take(folder.path())) {
+            var node = new LocalJoin(folder, starter, launch).add(replicaOf, awaitLeader(""));
+            say(
+                    "%s is a %s: psql postgresql://postgres@%s"
+                            .formatted(
+                                    node.name(),
+                                    replicaOf == null ? "voter" : "replica",
+                                    sqlAddress(node)));
+        }
+        return 0;
     }
 
     int recover(ClusterNode node, boolean isAgreed)
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         try (var _ = DirectoryLock.take(folder.path())) {
             return new LocalRecovery(this, folder, starter).recover(node, nodes(), isAgreed);
-        }
-    }
-
-    private static boolean requireRunning(ClusterNode node) throws CommandFailure {
-        try {
-            if (node.isRunning()) {
-                return true;
-            }
-            throw new CommandFailure(node.name() + " halted: " + node.lastLine());
-        } catch (IOException e) {
-            throw new CommandFailure(node.name() + " cannot be looked at: " + e.getMessage());
         }
     }
 
@@ -402,7 +396,12 @@ final class LocalCluster {
             }
         }
         var names = running.stream().map(ClusterNode::name).collect(Collectors.toSet());
-        requireMajority(node.name(), members(running), names);
+        var voters = new HashSet<>(members(running));
+        nodes().stream()
+                .filter(ClusterNode::isReplica)
+                .map(ClusterNode::name)
+                .forEach(voters::remove);
+        requireMajority(node.name(), voters, names);
     }
 
     /// Refuses unless a majority of the members runs without this one; otherwise the cluster would
@@ -437,13 +436,13 @@ final class LocalCluster {
 
     /// Waits for a leader among the other nodes, which need an election if `except` was their
     /// leader.
-    private ClusterNode awaitLeader(ClusterNode except)
+    private ClusterNode awaitLeader(String except)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
         long begin = System.nanoTime();
         while (System.nanoTime() - begin < STOP.toNanos()) {
             var leader = leader();
             for (var node : nodes()) {
-                if (node.name().equals(leader) && !leader.equals(except.name())) {
+                if (node.name().equals(leader) && !leader.equals(except)) {
                     return node;
                 }
             }

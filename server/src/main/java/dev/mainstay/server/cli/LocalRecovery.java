@@ -44,7 +44,7 @@ final class LocalRecovery {
         survivor.start();
         var _ = LocalCluster.awaitAnswer(survivor, System.nanoTime());
         Cli.print(survivor.name() + " serves, alone so far");
-        try (var remote = survivor.admin()) {
+        try (var remote = survivor.adminAsMember()) {
             for (var node : nodes) {
                 if (!node.name().equals(survivor.name())) {
                     var self = cluster.rejoin(node, remote);

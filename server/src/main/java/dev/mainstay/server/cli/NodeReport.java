@@ -15,7 +15,7 @@ import java.util.Set;
 /// The status that a node reports on its HTTP port.
 ///
 /// @param leader the leader's name; "" if it knows none
-/// @param isReady whether it is a serving leader, or a follower that has caught up
+/// @param isReady whether it is a serving leader, a follower that has caught up, or fenced
 /// @param lag the log entries that it knows to be committed and has not applied
 /// @param isDiskFull whether it refuses writes that need space
 record NodeReport(
@@ -84,7 +84,8 @@ record NodeReport(
                     new NodeReport(
                             status.getString("role"),
                             status.getString("leader"),
-                            status.getBoolean("ready"),
+                            status.getBoolean("ready")
+                                    || (status.hasPath("fenced") && status.getBoolean("fenced")),
                             status.getLong("term"),
                             status.getLong("applied"),
                             status.getLong("lag"),

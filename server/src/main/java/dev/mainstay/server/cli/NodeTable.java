@@ -14,7 +14,7 @@ final class NodeTable {
     private final List<String> remarks = new ArrayList<>();
     private boolean isLed;
 
-    /// The nodes that are not running, and how many of them were stopped on purpose.
+    /// The voters that are not running, and how many of them were stopped on purpose.
     private int down;
 
     private int stopped;
@@ -31,7 +31,8 @@ final class NodeTable {
         }
         table.lines().forEach(Cli::print);
         remarks.forEach(Cli::print);
-        if (stopped < nodes.size() && down * 2 >= nodes.size()) {
+        long voters = nodes.stream().filter(node -> !node.isReplica()).count();
+        if (stopped < voters && down * 2L >= voters) {
             Cli.print(LocalRecovery.NO_MAJORITY_HINT);
         }
         if (!isLed) {
@@ -58,13 +59,13 @@ final class NodeTable {
                 number(report.map(NodeReport::lag)),
                 node.grpcAddress());
         isDegraded |= report.map(NodeReport::isDiskFull).orElse(true);
-        isLed |= report.filter(r -> r.role().equals("leader")).isPresent();
+        isLed |= report.filter(r -> r.role().endsWith("leader")).isPresent();
         if (report.filter(NodeReport::isDiskFull).isPresent()) {
             remarks.add(NodeReport.nearlyFull(node.name()));
         }
         if (state == OsProcess.State.GONE) {
-            down++;
-            stopped += process.isPresent() ? 0 : 1;
+            down += node.isReplica() ? 0 : 1;
+            stopped += process.isPresent() || node.isReplica() ? 0 : 1;
             remarks.add(node.name() + " last said: " + node.lastLine());
         }
     }

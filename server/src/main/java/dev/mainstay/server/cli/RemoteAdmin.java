@@ -13,7 +13,9 @@ import dev.mainstay.client.proto.MembersResponse;
 import dev.mainstay.client.proto.NewMember;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.admin.TextCalls;
 import dev.mainstay.server.backup.BackupService;
+import dev.mainstay.server.follow.Probe;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Grpc;
@@ -24,11 +26,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -290,6 +294,37 @@ final class RemoteAdmin implements AutoCloseable {
 
     private CommandFailure failure(StatusRuntimeException e) {
         return new CommandFailure(ConnectionErrors.of(endpoint, e));
+    }
+
+    /// Asks the node to describe itself as an upstream. Returns null if its build is too old for
+    /// that.
+    ///
+    /// @param announced the number of an announced member; 0 for none
+    @Nullable Probe probe(long announced) throws CommandFailure {
+        try {
+            return Probe.ask(
+                    channel,
+                    new Probe.Request(0, -1, announced),
+                    Duration.ofSeconds(ATTEMPTS_MAX * ANSWER_SECONDS_MAX));
+        } catch (IOException e) {
+            if (!(e.getCause() instanceof StatusRuntimeException cause)) {
+                throw new CommandFailure(endpoint + ": " + e.getMessage());
+            }
+            if (cause.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+                return null;
+            }
+            throw failure(cause);
+        }
+    }
+
+    /// Calls a method of [TextCalls#SITES].
+    Map<String, String> sites(String method, Map<String, String> request) throws CommandFailure {
+        try {
+            return TextCalls.SITES.call(
+                    channel, method, request, Duration.ofSeconds(ADD_SECONDS_MAX));
+        } catch (StatusRuntimeException e) {
+            throw failure(e);
+        }
     }
 
     /// Receives the bytes of a backup.

@@ -6,6 +6,7 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.follow.FollowFile;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.telemetry.Journal;
 import java.io.IOException;
@@ -36,6 +37,8 @@ final class ServerCommand implements Callable<Integer> {
             Set.of(
                     DirectoryLock.FILE,
                     "bootstrap.new",
+                    Identity.FOLLOW_FILE,
+                    Identity.FOLLOW_FILE + ".new",
                     "lost+found",
                     CertificateAuthority.FOLDER,
                     CertificateAuthority.FOLDER + ".new");
@@ -134,6 +137,7 @@ final class ServerCommand implements Callable<Integer> {
         }
         if (isFirst && isNew(config)) {
             NewCluster.requireNotExposed(config);
+            FollowFile.write(config.directory(), null);
             var self = MemberAddresses.newMember(config);
             starter.writeBootstrap(
                     config.directory(),
@@ -151,9 +155,7 @@ final class ServerCommand implements Callable<Integer> {
             if (isNew(config)) {
                 requireReachable(config, remote);
                 remote.requireUnused(MemberAddresses.newMember(config).raftAddress());
-                var self = joining(config, remote);
-                starter.writeBootstrap(
-                        config.directory(), new BootstrapOptions(remote.group(), self, List.of()));
+                JoinFiles.write(starter, config, joining(config, remote), remote);
             } else {
                 requireSameGroup(config, remote);
             }
@@ -212,6 +214,10 @@ final class ServerCommand implements Callable<Integer> {
     static MemberId joining(NodeConfig config, RemoteAdmin remote)
             throws CommandFailure, InterruptedException {
         var self = MemberAddresses.newMember(config);
+        var probe = remote.probe(0);
+        if (probe != null && probe.isStandby()) {
+            return self.id();
+        }
         var announced = remote.announced(self.raftAddress());
         if (announced.isPresent()) {
             return new MemberId(config.name(), announced.getAsLong());

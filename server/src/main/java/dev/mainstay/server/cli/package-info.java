@@ -1,13 +1,13 @@
 /// The command line: runs a node, and starts, stops and inspects clusters of local processes. Start
 /// at [Cli].
 ///
-/// - One node: [ServerCommand], [OwnCertificates], [DirectoryLock], [PortCheck].
+/// - One node: [ServerCommand], [OwnCertificates], [DirectoryLock], [PortCheck], [JoinFiles].
 /// - Operating a cluster: [StatusCommand], [BackupCommand], [RestoreCommand], [RecoverCommand],
 ///   [TokenCommand], [CertificateCommand], [SettingsCommand].
 /// - Reading an archive: [ArchiveCommand], [ArchiveOptions], [ProgressBar].
 /// - Talking to a node: [RemoteAdmin], [ConnectionOptions], [NodeReport].
 /// - Local clusters: [ClusterCommand], [LocalCluster], [ClusterFolder], [ClusterNode],
-///   [NewCluster], [LocalRecovery], [LaunchCommand], [OsProcess].
+///   [NewCluster], [LocalJoin], [LocalRecovery], [LaunchCommand], [OsProcess].
 /// - Error messages: [CommandFailure], [UsageErrors], [ConnectionErrors], [FileErrors].
 /// - The build's training run: [WarmupCommand], [WarmupLoad], [WarmupSql]. Before it, [UnsignJars]
 ///   makes all libraries fit for the class cache.

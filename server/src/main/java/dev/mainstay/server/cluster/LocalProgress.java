@@ -8,6 +8,7 @@ import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Position;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The progress that a member reports to the others. The request travels like one about sessions,
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param flushed the last log index that is on disk and known to be committed
 /// @param shown the position that its queries see: behind `applied` while replay is paused
 /// @param stalenessMillis the staleness of `shown`; -1 if unknown
+/// @param upstream the node that it pulls from; empty if there is none
 record LocalProgress(
         long committed,
         long flushed,
@@ -24,7 +26,8 @@ record LocalProgress(
         long stalenessMillis,
         boolean isCopying,
         int format,
-        @Nullable Rate rate) {
+        @Nullable Rate rate,
+        String upstream) {
 
     private static final String QUESTION = "progress";
     private static final int MARK = 'P';
@@ -42,6 +45,7 @@ record LocalProgress(
             Gateway gateway, @Nullable Position paused, boolean isCopying, Rate rate) {
         var applied = gateway.store().position();
         var status = gateway.status();
+        var pulled = gateway.pullStatus();
         long committed = status.committed().value();
         return new LocalProgress(
                 committed,
@@ -51,7 +55,8 @@ record LocalProgress(
                 paused == null ? gateway.stalenessMillis() : -1,
                 isCopying,
                 Feature.NEWEST_FORMAT,
-                rate);
+                rate,
+                pulled == null ? "" : Objects.requireNonNullElse(pulled.upstream(), ""));
     }
 
     byte[] encode() {
@@ -62,7 +67,7 @@ record LocalProgress(
         }
         out.int64(stalenessMillis).int8(isCopying ? 1 : 0).int32(format);
         if (rate != null) {
-            out.int64(rate.now()).int64(rate.peak());
+            out.int64(rate.now()).int64(rate.peak()).raw(upstream.getBytes(StandardCharsets.UTF_8));
         }
         return out.toByteArray();
     }
@@ -82,7 +87,12 @@ record LocalProgress(
                 in.int64(),
                 in.flag(),
                 in.int32(),
-                in.remaining() == 0 ? null : new Rate(in.int64(), in.int64()));
+                in.remaining() == 0 ? null : new Rate(in.int64(), in.int64()),
+                new String(
+                        response,
+                        response.length - in.remaining(),
+                        in.remaining(),
+                        StandardCharsets.UTF_8));
     }
 
     private static Position position(ByteSource in) {

@@ -3,6 +3,7 @@ package dev.mainstay.server.cluster;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.gateway.Downstream;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Members;
@@ -12,10 +13,12 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.ArchiveService;
 import dev.mainstay.sql.service.Cluster;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.ReplayControl;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -45,6 +48,7 @@ public final class NodeCluster implements Cluster {
 
     private final PositionHistory past = new PositionHistory();
 
+    private final NodeStatuses statuses;
     private final ApplyRate applyRate = new ApplyRate();
 
     private final EventLog eventLog;
@@ -68,6 +72,7 @@ public final class NodeCluster implements Cluster {
             DigestCheck digestCheck,
             LogStatistics logStatistics) {
         this.gateway = gateway;
+        statuses = new NodeStatuses(gateway, past);
         this.logStatistics = logStatistics;
         this.digestCheck = digestCheck;
         this.eventLog = eventLog;
@@ -151,9 +156,39 @@ public final class NodeCluster implements Cluster {
 
     @Override
     public List<Node> nodes() {
+        return nodes(gateway.membership().members());
+    }
+
+    @Override
+    public List<Node> downstreams() {
+        var streams = List.copyOf(gateway.members().downstreams());
+        var members =
+                streams.stream()
+                        .flatMap(stream -> gateway.membership().find(stream.member().id()).stream())
+                        .toList();
+        var nodes = new ArrayList<>(nodes(members));
+        streams.stream().filter(Downstream::isStandby).map(statuses::standby).forEach(nodes::add);
+        return nodes;
+    }
+
+    @Override
+    public @Nullable Upstream upstream() {
+        var pulled = gateway.pullStatus();
+        return pulled == null ? null : new Upstream(pulled.upstreamAddress(), pulled.isStreaming());
+    }
+
+    @Override
+    public Site site() {
+        if (gateway.isStandbyCluster()) {
+            return Site.STANDBY;
+        }
+        return gateway.isFenced() ? Site.FENCED : Site.PRIMARY;
+    }
+
+    private List<Node> nodes(List<Member> members) {
         samplePosition();
         try {
-            var reports = gateway.members().collectReports(ASK_TIMEOUT);
+            var reports = gateway.members().collectReports(members, ASK_TIMEOUT);
             var up =
                     reports.stream()
                             .filter(r -> r.applied() >= 0)
@@ -162,58 +197,13 @@ public final class NodeCluster implements Cluster {
             var progress = MemberPoll.ask(up, transport, LocalProgress.request(), ASK_TIMEOUT);
             samplePosition();
             return reports.stream()
-                    .map(r -> node(r, LocalProgress.decode(progress.get(r.member().id().name()))))
+                    .map(r ->
+                            statuses.node(
+                                    r, LocalProgress.decode(progress.get(r.member().id().name()))))
                     .toList();
         } catch (InterruptedException e) {
             throw stopped();
         }
-    }
-
-    private Node node(MemberReport report, @Nullable LocalProgress progress) {
-        var member = report.member();
-        long shown = progress == null ? report.applied() : progress.shown().index();
-        var rounded = shown < 0 ? null : past.lsn(shown);
-        return new Node(
-                member.id().name(),
-                report.role(),
-                report.term(),
-                progress == null ? rounded : (Long) progress.shown().lsn(),
-                shown < 0 ? null : lagMicros(shown),
-                report.lag(),
-                report.version(),
-                new Addresses(
-                        member.sqlAddress(),
-                        member.grpcAddress(),
-                        member.raftAddress(),
-                        member.httpAddress()),
-                !gateway.membership().isReplica(member.id()),
-                sender(member.id()),
-                progress == null ? null : intake(progress));
-    }
-
-    private @Nullable Long lagMicros(long index) {
-        var since = past.missingSince(index);
-        return since == null
-                ? null
-                : (Long) Math.max(0, System.currentTimeMillis() * 1_000 - since);
-    }
-
-    private ReplicationProgress intake(LocalProgress progress) {
-        var applied = progress.applied();
-        var flushed = past.lsn(progress.flushed());
-        return new ReplicationProgress(
-                Math.max(applied.lsn(), flushed == null ? 0 : flushed),
-                lagMicros(progress.flushed()),
-                progress.stalenessMillis(),
-                progress.isCopying(),
-                progress.format(),
-                new Applied(
-                        applied.index() + 1,
-                        applied.revision(),
-                        applied.lsn(),
-                        Math.max(0, progress.committed() - applied.index()),
-                        applied.micros() - EPOCH_MICROS),
-                progress.rate());
     }
 
     /// Returns the handler of the requests that members send through [#setTransport].
@@ -253,13 +243,6 @@ public final class NodeCluster implements Cluster {
                 : gateway.membership().find(leader).map(Member::sqlAddress).orElse(null);
     }
 
-    private @Nullable Sender sender(MemberId member) {
-        var feeder = gateway.members().replicationThread(member);
-        return feeder == null
-                ? null
-                : new Sender(feeder.thread(), feeder.startMillis() * 1_000 - EPOCH_MICROS);
-    }
-
     @Override
     public long stalenessMillis() {
         return gateway.stalenessMillis();
@@ -268,7 +251,31 @@ public final class NodeCluster implements Cluster {
     @Override
     public String announce(String address, boolean isReplica) {
         checkAddress(address, null);
+        requirePrimary();
         change(members -> members.announce(List.of("http://" + address), isReplica));
+        return joinArguments();
+    }
+
+    @Override
+    public String announceCascading(String address, String upstream) {
+        checkAddress(address, null);
+        requirePrimary();
+        var _ = member(upstream);
+        if (!new FormatGate(gateway).allows(Feature.PULLED_ENTRIES)) {
+            throw Feature.PULLED_ENTRIES.unavailable();
+        }
+        change(members -> members.announceCascading(List.of("http://" + address), upstream));
+        return joinArguments();
+    }
+
+    private void requirePrimary() {
+        if (gateway.isReadOnly()) {
+            throw new SqlException(
+                    SqlState.READ_ONLY_SQL_TRANSACTION, "this cluster is a standby, or fenced");
+        }
+    }
+
+    private String joinArguments() {
         return gateway.membership()
                         .find(gateway.status().self())
                         .map(Member::grpcAddress)
@@ -291,8 +298,13 @@ public final class NodeCluster implements Cluster {
         var next = address == null ? old.raftAddress() : address;
         checkAddress(next, old);
         boolean isReplica = gateway.membership().isReplica(old.id());
+        var upstream = gateway.membership().upstreams().get(old.id());
+        requirePrimary();
+        if (upstream != null) {
+            var _ = member(upstream);
+        }
         remove(name);
-        return announce(next, isReplica);
+        return upstream == null ? announce(next, isReplica) : announceCascading(next, upstream);
     }
 
     /// @param leaving a member whose address counts as free
@@ -362,6 +374,7 @@ public final class NodeCluster implements Cluster {
 
     @Override
     public List<MemberDigest> verify(Duration timeout) {
+        requirePrimary();
         try {
             return digestCheck.checkNow(timeout);
         } catch (InterruptedException e) {
@@ -419,6 +432,11 @@ public final class NodeCluster implements Cluster {
     }
 
     private @Nullable MemberId transferTarget(@Nullable String target) {
+        if (gateway.isStandbyCluster()) {
+            throw new SqlException(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "this is a standby cluster")
+                    .withHint("The command \"mainstay site promote\" makes it a primary.");
+        }
         var targetId = target == null ? null : member(target).id();
         if (targetId != null && gateway.membership().isReplica(targetId)) {
             throw new SqlException(

@@ -3,6 +3,7 @@ package dev.mainstay.server.gateway;
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.PullStatus;
 import dev.mainstay.consensus.RecentTimes;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
@@ -11,6 +12,7 @@ import dev.mainstay.statemachine.feed.Feed;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The interface through which this node's APIs (SQL, etcd, HTTP) read and write the replicated
 /// database.
@@ -76,7 +78,30 @@ public interface Gateway {
         return LeadershipOffer.NONE;
     }
 
+    /// Returns the members of this node's own cluster, cascading replicas included.
     Membership membership();
+
+    /// See [dev.mainstay.consensus.ReplicatedLog#pullStatus].
+    default @Nullable PullStatus pullStatus() {
+        return null;
+    }
+
+    /// Returns whether this node belongs to a standby cluster.
+    default boolean isStandbyCluster() {
+        var pulled = pullStatus();
+        return pulled != null && pulled.isStandby();
+    }
+
+    /// See [WriteFence].
+    default boolean isFenced() {
+        return false;
+    }
+
+    /// Returns whether every write is refused, because the cluster is a standby or is fenced.
+    /// [#leadingTerm] is then 0.
+    default boolean isReadOnly() {
+        return false;
+    }
 
     /// Returns the group's number, which never changes and is never 0.
     long clusterId();

@@ -1,14 +1,12 @@
 package dev.mainstay.server.gateway;
 
-import dev.mainstay.consensus.Footprint;
 import dev.mainstay.consensus.IdleAwareTimer;
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.LogListener;
-import dev.mainstay.consensus.LogOperationException;
-import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.PullStatus;
 import dev.mainstay.consensus.RecentTimes;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.server.group.AwaitedTransactions;
@@ -17,13 +15,11 @@ import dev.mainstay.statemachine.LeaseListener;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.NodeStart;
-import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.Feed;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -76,6 +72,7 @@ public final class GroupGateway implements Gateway {
             Dependencies dependencies,
             GroupLeases leases,
             GroupMembers members,
+            Freshness freshness,
             ReadBarriers reads,
             CatchUpCheck catchUp,
             Retention retention) {}
@@ -86,6 +83,7 @@ public final class GroupGateway implements Gateway {
     private final Leadership leadership = new Leadership();
     private final TxnIds ids = new TxnIds();
     private final LeaseClock clock = new LeaseClock();
+    private final WriteFence fence = new WriteFence(this::store);
     private final GatewayScheduler scheduler;
     private final LogListener listener;
 
@@ -135,7 +133,8 @@ public final class GroupGateway implements Gateway {
                         leadership,
                         dependencies.remote,
                         dependencies.machine::store,
-                        this::putSetting,
+                        new SettingWrites(this, settings.requestTimeout),
+                        new CascadingReplicas(settings.clusterId, dependencies.machine::store),
                         new GroupMembers.Self(settings.version, dependencies.isDiskFull));
         // On the event loop, like all other reads, so that one thread sends all read index rounds.
         var freshness =
@@ -151,7 +150,7 @@ public final class GroupGateway implements Gateway {
                 new CatchUpCheck(
                         this::status,
                         this::membership,
-                        () -> stalenessMillis() >= 0,
+                        () -> isFenced() || stalenessMillis() >= 0,
                         System::nanoTime);
         var retention =
                 new Retention(
@@ -161,27 +160,31 @@ public final class GroupGateway implements Gateway {
                         dependencies.isDiskFull,
                         ids,
                         this::writeQuietly);
-        parts = new Parts(dependencies, leases, members, reads, catchUp, retention);
+        parts = new Parts(dependencies, leases, members, freshness, reads, catchUp, retention);
         leadership.setMembers(log.membership());
         leadership.setLeader(log.status().leader());
-        pending.routeBy(new LogOrLeader(log.status().self(), log, leadership, dependencies.remote));
-        scheduler.every(LEASE_TICK_MILLIS, () -> expire(leases));
-        scheduler.every(settings.freshness.toMillis() * FRESHNESS_AT_REST, freshness::renew);
+        pending.routeBy(
+                new CommandRoute(
+                        log.status().self(),
+                        log,
+                        leadership,
+                        dependencies.remote,
+                        call -> !members.isStandby() && fence.admits(call)));
+        schedule(log, freshness, retention);
+        scheduler.begin();
+    }
+
+    private void schedule(ReplicatedLog log, Freshness freshness, Retention retention) {
+        scheduler.every(LEASE_TICK_MILLIS, new LeaseExpiry(this, clock, ids, scheduler));
+        if (log.pullStatus() == null) {
+            // A node that pulls its entries gets proofs from its upstream, at no cost to the
+            // leader.
+            scheduler.every(settings.freshness.toMillis() * FRESHNESS_AT_REST, freshness::renew);
+        }
         scheduler.every(
                 FLOORS_MILLIS,
                 () -> scheduler.runOnStorageThread(() -> enforceRetention(retention)));
         askForIncarnation(log.status().self());
-        scheduler.begin();
-    }
-
-    private void expire(GroupLeases leases) {
-        if (isDiskFull()) {
-            scheduler.runOnStorageThread(() ->
-                    leases.expire(
-                            ids, this::since, lease -> CommandFootprints.ofExpiry(store(), lease)));
-        } else {
-            leases.expire(ids, this::since, _ -> Footprint.DELETES);
-        }
     }
 
     private void retryCalls() {
@@ -275,7 +278,9 @@ public final class GroupGateway implements Gateway {
     public void readAheadElsewhere(Command command, Duration atMost, Runnable done) {
         var own = status().self();
         var others =
-                membership().members().stream().filter(member -> !member.id().equals(own)).toList();
+                parts().dependencies.log.membership().members().stream()
+                        .filter(member -> !member.id().equals(own))
+                        .toList();
         if (leadership.isLeading() && !others.isEmpty()) {
             parts().dependencies.remote.readAhead(others, command, atMost, done);
         } else {
@@ -285,7 +290,7 @@ public final class GroupGateway implements Gateway {
 
     @Override
     public void whenStrict(long deadline, Consumer<Readiness> ready) {
-        parts().reads.whenStrict(deadline, ready);
+        parts().reads.whenStrict(deadline, fence.guard(ready));
     }
 
     @Override
@@ -295,27 +300,41 @@ public final class GroupGateway implements Gateway {
 
     @Override
     public long stalenessMillis() {
-        return parts().reads.stalenessMillis();
+        return isFenced() ? -1 : parts().reads.stalenessMillis();
     }
 
     @Override
     public void whenFresh(long millis, long deadline, Consumer<Readiness> ready) {
-        parts().reads.whenFresh(millis, deadline, ready);
+        parts().reads.whenFresh(millis, deadline, fence.guard(ready));
     }
 
-    private void putSetting(String name, byte @Nullable [] value)
-            throws LogOperationException, InterruptedException {
-        long deadline = System.nanoTime() + settings.requestTimeout.toNanos();
-        var answer = new ArrayBlockingQueue<Outcome>(1);
-        write(new PutSetting(ids.next(), since(), name, value, null), deadline, answer::add);
-        var outcome = answer.take();
-        // The id may have expired on the way, if this member is far behind.
-        boolean isStored =
-                outcome instanceof Outcome.Applied(_, _, var result)
-                        && result.verdict() instanceof Verdict.Done;
-        if (!isStored) {
-            throw new LogOperationException(Kind.TIMED_OUT, "not stored: " + outcome);
-        }
+    /// Like [#stalenessMillis], but does not make this node renew its proof more often.
+    public long provenStalenessMillis() {
+        return isFenced() ? -1 : parts().reads.provenStalenessMillis();
+    }
+
+    /// Records that this node has everything that was committed before `nanos`.
+    public void markProven(long nanos) {
+        parts().freshness.markProven(nanos);
+    }
+
+    public WriteFence fence() {
+        return fence;
+    }
+
+    @Override
+    public boolean isFenced() {
+        return fence.isFenced();
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return parts().members.isStandby() || fence.refusesWrites();
+    }
+
+    @Override
+    public @Nullable PullStatus pullStatus() {
+        return parts().dependencies.log.pullStatus();
     }
 
     @Override
@@ -330,7 +349,8 @@ public final class GroupGateway implements Gateway {
 
     @Override
     public long leadingTerm() {
-        return parts().dependencies.log.leadingTerm();
+        long term = parts().dependencies.log.leadingTerm();
+        return term == 0 || fence.refusesWrites() ? 0 : term;
     }
 
     @Override
@@ -350,7 +370,7 @@ public final class GroupGateway implements Gateway {
 
     @Override
     public Membership membership() {
-        return parts().dependencies.log.membership();
+        return parts().members.membership();
     }
 
     @Override
@@ -380,7 +400,9 @@ public final class GroupGateway implements Gateway {
 
     @Override
     public boolean isStarting() {
-        return !parts().catchUp.isCaughtUp();
+        // A standby cluster serves whatever it has, because its primary may be gone.
+        var standby = parts().members.isStandby() ? pullStatus() : null;
+        return standby == null ? !parts().catchUp.isCaughtUp() : !standby.isServing();
     }
 
     @Override
@@ -450,25 +472,5 @@ public final class GroupGateway implements Gateway {
     /// Stops all timers and retries.
     public void stop() {
         scheduler.stop();
-    }
-
-    /// Proposes a command to the local log if this member leads, else forwards it to the leader.
-    private record LogOrLeader(
-            MemberId self, ReplicatedLog log, Leadership leadership, PeerCalls remote)
-            implements PendingCommands.Route {
-
-        @Override
-        public boolean send(PendingCommand call, int attempt) {
-            if (leadership.isLeading()) {
-                call.propose(log, attempt);
-                return true;
-            }
-            var leader = leadership.leader();
-            if (leader.isEmpty() || leader.get().id().equals(self)) {
-                return false;
-            }
-            remote.forward(leader.get(), call, attempt);
-            return true;
-        }
     }
 }

@@ -9,19 +9,19 @@ import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.ReplicationThread;
+import dev.mainstay.consensus.Role;
 import dev.mainstay.server.gateway.PeerCalls.Report;
 import dev.mainstay.statemachine.Store;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -29,11 +29,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Implements [Members] over the log's voters and replicas, and the [MemberAnnouncements].
+/// Implements [Members] over the log's voters and replicas, the [CascadingReplicas], and the
+/// [MemberAnnouncements].
 public final class GroupMembers implements Members {
 
-    private static final String DOWN = "down";
-    private static final String FOLLOWER = "follower";
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
@@ -48,6 +47,10 @@ public final class GroupMembers implements Members {
     private final Leadership leadership;
     private final PeerCalls remote;
     private final MemberAnnouncements announcements;
+    private final MemberAnnouncements.Settings settings;
+    private final CascadingReplicas cascading;
+    private final boolean isStandby;
+    private final Map<MemberId, Downstream> downstreams = new ConcurrentHashMap<>();
     private final Self self;
     private final SecureRandom random = new SecureRandom();
 
@@ -59,18 +62,52 @@ public final class GroupMembers implements Members {
             PeerCalls remote,
             Supplier<Store> store,
             MemberAnnouncements.Settings settings,
+            CascadingReplicas cascading,
             Self self) {
         this.log = log;
         this.leadership = leadership;
         this.remote = remote;
         this.announcements = new MemberAnnouncements(store, settings);
+        this.settings = settings;
+        this.cascading = cascading;
+        var pulled = log.pullStatus();
+        this.isStandby = pulled != null && pulled.isStandby();
         this.self = self;
+    }
+
+    boolean isStandby() {
+        return isStandby;
+    }
+
+    /// The members and announcements in a standby's state are its primary's, and do not count.
+    Membership membership() {
+        return isStandby ? log.membership() : cascading.addTo(log.membership());
+    }
+
+    @Override
+    public Collection<Downstream> downstreams() {
+        return downstreams.values();
+    }
+
+    /// Records the progress of a node that pulls from this node.
+    public void noteDownstream(Downstream downstream) {
+        downstreams.put(downstream.member().id(), downstream);
+    }
+
+    /// Forgets a downstream, unless it has opened another stream meanwhile.
+    public void forgetDownstream(Downstream last) {
+        downstreams.remove(last.member().id(), last);
+    }
+
+    /// Returns null unless this number was announced for a cascading replica.
+    public @Nullable String announcedUpstream(long number) {
+        return announcements.upstream(number);
     }
 
     @Override
     public List<MemberView> list() {
         var members = new ArrayList<MemberView>();
-        var membership = log.membership();
+        var membership = membership();
         for (var member : membership.members()) {
             members.add(
                     new MemberView(
@@ -81,7 +118,7 @@ public final class GroupMembers implements Members {
                             member,
                             membership.isReplica(member.id())));
         }
-        for (var announced : announcements.all()) {
+        for (var announced : isStandby ? List.<MemberView>of() : announcements.all()) {
             // A member that has just joined may still be announced for a moment.
             if (members.stream().noneMatch(m -> m.number() == announced.number())) {
                 members.add(announced);
@@ -92,65 +129,14 @@ public final class GroupMembers implements Members {
 
     @Override
     public List<MemberReport> collectReports(Duration timeout) throws InterruptedException {
-        var membership = log.membership();
-        var status = log.status();
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            var answers = new ArrayList<Future<Optional<Report>>>();
-            for (var member : membership.members()) {
-                answers.add(
-                        threads.submit(() ->
-                                member.id().equals(status.self())
-                                        ? Optional.of(ownReport(status))
-                                        : remote.report(member, timeout)));
-            }
-            return reports(membership, answers);
-        }
+        return collectReports(membership().members(), timeout);
     }
 
-    private static List<MemberReport> reports(
-            Membership membership, List<Future<Optional<Report>>> answers)
+    @Override
+    public List<MemberReport> collectReports(List<Member> members, Duration timeout)
             throws InterruptedException {
-        var found = new ArrayList<Optional<Report>>();
-        long committed = -1;
-        for (var answer : answers) {
-            var report = get(answer);
-            found.add(report);
-            committed = Math.max(committed, report.map(Report::committed).orElse(-1L));
-        }
-        var reports = new ArrayList<MemberReport>();
-        var members = membership.members();
-        for (int i = 0; i < members.size(); i++) {
-            var member = members.get(i);
-            long newest = committed;
-            reports.add(
-                    found.get(i)
-                            .map(r ->
-                                    new MemberReport(
-                                            member,
-                                            role(membership, member, r),
-                                            r.term(),
-                                            r.applied(),
-                                            Math.max(0, newest - r.applied()),
-                                            r.version(),
-                                            r.isDiskFull()))
-                            .orElse(new MemberReport(member, DOWN, 0, -1, -1, "", false)));
-        }
-        return reports;
-    }
-
-    /// Returns the role to show. A replica reports itself as a follower.
-    private static String role(Membership membership, Member member, Report report) {
-        boolean isReplica = membership.isReplica(member.id()) && report.role().equals(FOLLOWER);
-        return isReplica ? "replica" : report.role();
-    }
-
-    private static Optional<Report> get(Future<Optional<Report>> answer)
-            throws InterruptedException {
-        try {
-            return answer.get();
-        } catch (ExecutionException e) {
-            return Optional.empty();
-        }
+        return new MemberReports(membership(), remote)
+                .collect(members, log.status().self(), ownReport(), timeout);
     }
 
     /// Returns this member's own report.
@@ -159,8 +145,12 @@ public final class GroupMembers implements Members {
     }
 
     private Report ownReport(MemberStatus status) {
+        var role = status.role().name().toLowerCase(Locale.ROOT);
+        if (isStandby && status.role() == Role.FOLLOWER) {
+            role = status.self().equals(status.leader()) ? "standby_leader" : "standby";
+        }
         return new Report(
-                status.role().name().toLowerCase(Locale.ROOT),
+                role,
                 status.term(),
                 status.applied().value(),
                 status.committed().value(),
@@ -170,13 +160,14 @@ public final class GroupMembers implements Members {
 
     @Override
     public @Nullable ReplicationThread replicationThread(MemberId member) {
-        return log.replicationThread(member);
+        var downstream = downstreams.get(member);
+        return downstream == null ? log.replicationThread(member) : downstream.sender();
     }
 
     @Override
     public void transferLeadership(@Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException {
-        if (leadership.isLeading()) {
+        if (isStandby || leadership.isLeading()) {
             log.transferLeadership(target, timeout);
         } else {
             remote.transfer(leader(), target, timeout);
@@ -186,10 +177,14 @@ public final class GroupMembers implements Members {
     @Override
     public void change(@Nullable Member add, @Nullable MemberId remove, Duration timeout)
             throws LogOperationException, InterruptedException {
-        if (add == null && remove != null && !log.membership().isReplica(remove)) {
+        if (isStandby) {
+            log.changeMembers(add, remove, timeout);
+            return;
+        }
+        if (add == null && remove != null && !membership().isReplica(remove)) {
             requireMajorityWithout(remove);
         }
-        new MemberChange(add, remove, log.membership().members())
+        new MemberChange(add, remove, membership().members())
                 .run(left -> changeAtLeader(add, remove, left), timeout);
         try {
             if (add != null) {
@@ -212,13 +207,14 @@ public final class GroupMembers implements Members {
             throws LogOperationException, InterruptedException {
         long end = System.nanoTime() + REPORT_TIMEOUT.toNanos();
         while (true) {
-            var voters = log.membership();
+            var voters = membership();
             var rest =
                     collectReports(REPORT_TIMEOUT).stream()
                             .filter(r -> !r.member().id().equals(gone))
                             .filter(r -> !voters.isReplica(r.member().id()))
                             .toList();
-            long answering = rest.stream().filter(r -> !r.role().equals(DOWN)).count();
+            long answering =
+                    rest.stream().filter(r -> !r.role().equals(MemberReports.DOWN)).count();
             if (rest.isEmpty() || answering > rest.size() / 2) {
                 return;
             }
@@ -250,19 +246,42 @@ public final class GroupMembers implements Members {
     /// Like [#change], but runs on the leader and never forwards.
     public void changeHere(@Nullable Member add, @Nullable MemberId remove, Duration timeout)
             throws LogOperationException, InterruptedException {
+        if (remove != null && membership().isCascading(remove)) {
+            changeCascading(add, remove);
+            return;
+        }
         if (add == null || remove != null) {
             log.changeMembers(add, remove, timeout);
             return;
         }
         awaitApplied(log.status().committed(), timeout);
         long number = add.id().number();
-        if (announcements.isPromoted(number) && log.membership().isReplica(add.id())) {
+        var upstream = announcements.upstream(number);
+        if (upstream != null || membership().isCascading(add.id())) {
+            CascadingReplicas.checkNew(membership(), add, String.valueOf(upstream));
+            settings.put(
+                    cascading.setting(add.id()),
+                    CascadingReplicas.value(add, String.valueOf(upstream)));
+        } else if (announcements.isPromoted(number) && membership().isReplica(add.id())) {
             log.changeReplicas(null, add.id(), timeout);
         } else if (announcements.isReplica(number)) {
             log.changeReplicas(add, null, timeout);
         } else {
             log.changeMembers(add, null, timeout);
         }
+    }
+
+    /// Removes a cascading replica, or changes its addresses to those of `moved`.
+    private void changeCascading(@Nullable Member moved, MemberId replica)
+            throws LogOperationException, InterruptedException {
+        if (moved != null && !moved.id().equals(replica)) {
+            throw new LogOperationException(
+                    Kind.FAILED, "remove the cascading replica %s first".formatted(replica));
+        }
+        var upstream = membership().upstreams().getOrDefault(replica, "");
+        settings.put(
+                cascading.setting(replica),
+                moved == null ? null : CascadingReplicas.value(moved, upstream));
     }
 
     /// Waits until this member has applied `committed`, and so knows all committed announcements.
@@ -287,7 +306,17 @@ public final class GroupMembers implements Members {
     @Override
     public MemberView announce(List<String> peerUrls, boolean isReplica)
             throws LogOperationException, InterruptedException {
-        return announcements.put(random.nextLong(), peerUrls, isReplica);
+        return announcements.put(random.nextLong(), peerUrls, isReplica, null);
+    }
+
+    @Override
+    public MemberView announceCascading(List<String> peerUrls, String upstream)
+            throws LogOperationException, InterruptedException {
+        if (membership().named(upstream).isEmpty()) {
+            throw new LogOperationException(
+                    Kind.NO_SUCH_MEMBER, "no member is called '" + upstream + "'");
+        }
+        return announcements.put(random.nextLong(), peerUrls, true, upstream);
     }
 
     @Override
@@ -297,7 +326,12 @@ public final class GroupMembers implements Members {
             throw new LogOperationException(Kind.NOT_CAUGHT_UP, "this member has not started yet");
         }
         var replica = member(number);
-        var voters = log.membership().voters();
+        if (membership().isCascading(replica.id())) {
+            throw new LogOperationException(
+                    Kind.FAILED,
+                    replica.id() + " is a cascading replica: remove it, and add it as a voter");
+        }
+        var voters = membership().voters();
         if (voters.contains(replica)) {
             throw new LogOperationException(
                     Kind.ALREADY_A_MEMBER, replica.id() + " is a voter already");
@@ -325,7 +359,12 @@ public final class GroupMembers implements Members {
     public void update(long number, List<String> peerUrls)
             throws LogOperationException, InterruptedException {
         if (find(number).isEmpty() && announcements.has(number)) {
-            var _ = announcements.put(number, peerUrls, announcements.isReplica(number));
+            var _ =
+                    announcements.put(
+                            number,
+                            peerUrls,
+                            announcements.isReplica(number),
+                            announcements.upstream(number));
             return;
         }
         var known = member(number);
@@ -371,9 +410,7 @@ public final class GroupMembers implements Members {
     }
 
     private Optional<Member> find(long number) {
-        return log.membership().members().stream()
-                .filter(m -> m.id().number() == number)
-                .findFirst();
+        return membership().members().stream().filter(m -> m.id().number() == number).findFirst();
     }
 
     private Member member(long number) throws LogOperationException {

@@ -23,6 +23,9 @@ final class MemberAnnouncements {
     /// Marks a replica that is being promoted.
     private static final String VOTER = "voter";
 
+    /// Precedes the name of the member that a cascading replica will follow.
+    private static final String UPSTREAM = "upstream ";
+
     private static final String PREFIX = "member.";
 
     /// Changes a replicated setting, and blocks until it is stored.
@@ -83,11 +86,23 @@ final class MemberAnnouncements {
         return lines(number).contains(VOTER);
     }
 
-    MemberView put(long number, List<String> peerUrls, boolean isReplica)
+    /// Returns null unless the member will be a cascading replica.
+    @Nullable String upstream(long number) {
+        return lines(number).stream()
+                .filter(line -> line.startsWith(UPSTREAM))
+                .map(line -> line.substring(UPSTREAM.length()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    MemberView put(long number, List<String> peerUrls, boolean isReplica, @Nullable String upstream)
             throws LogOperationException, InterruptedException {
         var lines = new ArrayList<>(peerUrls);
         if (isReplica) {
             lines.add(REPLICA);
+        }
+        if (upstream != null) {
+            lines.add(UPSTREAM + upstream);
         }
         write(number, String.join("\n", lines));
         return view(number, lines);

@@ -1,10 +1,12 @@
 package dev.mainstay.server.gateway;
 
 import dev.mainstay.consensus.LogOperationException;
+import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.ReplicationThread;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,14 @@ public interface Members {
 
     /// Asks every member for its report. A member that does not answer has the role `down`.
     List<MemberReport> collectReports(Duration timeout) throws InterruptedException;
+
+    /// Like [#collectReports(Duration)], for some of the members.
+    default List<MemberReport> collectReports(List<Member> members, Duration timeout)
+            throws InterruptedException {
+        return collectReports(timeout).stream()
+                .filter(report -> members.contains(report.member()))
+                .toList();
+    }
 
     /// Returns the thread that replicates the log to `member`; null if this node does not lead.
     default @Nullable ReplicationThread replicationThread(MemberId member) {
@@ -38,6 +48,17 @@ public interface Members {
     /// Announces a member that will join with one of these peer URLs, and assigns its number.
     MemberView announce(List<String> peerUrls, boolean isReplica)
             throws LogOperationException, InterruptedException;
+
+    /// Announces a cascading replica that will follow the member `upstream`.
+    default MemberView announceCascading(List<String> peerUrls, String upstream)
+            throws LogOperationException, InterruptedException {
+        throw new LogOperationException(Kind.FAILED, "this cluster has no cascading replicas");
+    }
+
+    /// Returns the nodes that pull entries from this node.
+    default Collection<Downstream> downstreams() {
+        return List.of();
+    }
 
     /// Gives a replica a vote, once it has caught up.
     void promote(long number, Duration timeout) throws LogOperationException, InterruptedException;

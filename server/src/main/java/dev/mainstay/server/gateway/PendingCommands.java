@@ -157,7 +157,7 @@ final class PendingCommands implements AwaitedTransactions {
 
     private static boolean isFinal(Reason reason) {
         return switch (reason) {
-            case DISK_FULL, SHUTTING_DOWN, TOO_LARGE -> true;
+            case DISK_FULL, SHUTTING_DOWN, TOO_LARGE, READ_ONLY -> true;
             case NOT_LEADER, NO_QUORUM, QUEUE_FULL, TIMED_OUT -> false;
         };
     }

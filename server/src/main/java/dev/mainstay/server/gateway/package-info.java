@@ -3,10 +3,11 @@
 /// [GroupGateway].
 ///
 /// - Writes: [PendingCommands], [PendingCommand], [Outcome], [TxnIds], [ReadAhead],
-///   [CommandFootprints].
+///   [CommandFootprints], [CommandRoute], [SettingWrites], [WriteFence].
 /// - Reads: [ReadBarriers], [Readiness], [Freshness], [CatchUpCheck].
-/// - Leases: [Leases], [GroupLeases], [LeaseClock].
-/// - Members: [Members], [GroupMembers], [MemberChange], [MemberAnnouncements], [FormatGate].
+/// - Leases: [Leases], [GroupLeases], [LeaseClock], [LeaseExpiry].
+/// - Members: [Members], [GroupMembers], [MemberChange], [MemberAnnouncements], [FormatGate],
+///   [MemberReports], [CascadingReplicas], [Downstream].
 /// - Old data: [Retention], [HistoryLimits], [SeenRevisions], [BoundedClock].
 /// - Wiring: [GroupListener], [Leadership], [GatewayScheduler], [PeerCalls].
 ///

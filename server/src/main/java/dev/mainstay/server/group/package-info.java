@@ -1,4 +1,5 @@
-/// Connects one group's log to its store on this node. Start at [GroupStateMachine].
+/// Connects one group's log to its store on this node. Start at [GroupStateMachine]. [Timelines]
+/// names the history of the state, and [SettingCache] caches what its settings say.
 ///
 /// Threads: the apply thread is the only writer of the state; everything else reads.
 @NullMarked

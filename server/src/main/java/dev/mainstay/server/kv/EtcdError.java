@@ -107,6 +107,7 @@ enum EtcdError {
     UNHEALTHY(Status.Code.UNAVAILABLE, "etcdserver: unhealthy cluster"),
 
     NOT_BY_LEARNERS(Status.Code.UNAVAILABLE, "etcdserver: rpc not supported for learner"),
+    READ_ONLY(Status.Code.FAILED_PRECONDITION, "mainstay: the cluster is a standby, or fenced"),
 
     DEADLINE_EXCEEDED(Status.Code.DEADLINE_EXCEEDED, "context deadline exceeded"),
 
@@ -164,6 +165,7 @@ enum EtcdError {
             case TIMED_OUT -> TIMED_OUT;
             case SHUTTING_DOWN -> STOPPED;
             case TOO_LARGE -> REQUEST_TOO_LARGE;
+            case READ_ONLY -> READ_ONLY;
         };
     }
 
@@ -171,7 +173,7 @@ enum EtcdError {
         return switch (reason) {
             case NOT_LEADER -> TIMED_OUT_LEADER_FAILED;
             case NO_QUORUM -> TIMED_OUT_CONNECTION_LOST;
-            case QUEUE_FULL, DISK_FULL, TIMED_OUT, SHUTTING_DOWN, TOO_LARGE -> TIMED_OUT;
+            case QUEUE_FULL, DISK_FULL, TIMED_OUT, SHUTTING_DOWN, TOO_LARGE, READ_ONLY -> TIMED_OUT;
         };
     }
 

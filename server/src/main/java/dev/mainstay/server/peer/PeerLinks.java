@@ -76,6 +76,11 @@ public final class PeerLinks implements Peers, PeerCalls {
         return channels.to(member.grpcAddress());
     }
 
+    /// Returns the channel to the node with this gRPC address, which may belong to another site.
+    public Channel channel(String address) {
+        return channels.to(address);
+    }
+
     private PeerGrpc.PeerStub stub(Member member, Duration timeout) {
         return PeerGrpc.newStub(channels.to(member.grpcAddress()))
                 .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);

@@ -4,6 +4,7 @@ import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.Entry;
+import dev.mainstay.consensus.EntryFiles;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
@@ -61,14 +62,32 @@ public final class MajorityRecovery {
             throws IOException, CannotStartException {
         try (var store = StateImage.open(image)) {
             var at = store.position();
-            OfflineLog.read(
-                    identity,
-                    at.index() < 0
-                            ? LogPosition.NONE
-                            : new LogPosition(at.term(), new LogIndex(at.index())),
-                    new Replay(store));
+            if (Files.exists(identity.directory().resolve(Identity.FOLLOW_FILE))) {
+                replayPulled(new EntryFiles(identity.pulledDirectory(), Long.MAX_VALUE), store);
+            } else {
+                OfflineLog.read(
+                        identity,
+                        at.index() < 0
+                                ? LogPosition.NONE
+                                : new LogPosition(at.term(), new LogIndex(at.index())),
+                        new Replay(store));
+            }
             var last = store.position();
             return new Survivor(last.term(), last.index(), last.micros());
+        }
+    }
+
+    /// Applies the entries of a node that was no Raft member. All of them are committed.
+    private static void replayPulled(EntryFiles files, Store store) throws IOException {
+        var replay = new Replay(store);
+        while (store.position().index() < files.last().value()) {
+            for (var entry : files.readAfter(new LogIndex(store.position().index()), 1 << 20)) {
+                if (entry.hasCommands()) {
+                    replay.apply(entry.decode());
+                } else {
+                    replay.advancedTo(entry.at());
+                }
+            }
         }
     }
 

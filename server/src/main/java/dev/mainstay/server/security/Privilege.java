@@ -55,6 +55,8 @@ public enum Privilege {
         ADMINISTRATOR.methods("etcdserverpb.Auth", "RoleGrantPermission RoleRevokePermission");
         ADMINISTRATOR.methods("mainstay.v1.Admin", "Transfer ChangeMembers Digest");
         ADMINISTRATOR.methods("mainstay.v1.Backups", "Backup");
+        ADMINISTRATOR.methods("mainstay.v1.Sites", "Announce Status Promote Switchover");
+        ADMINISTRATOR.methods("mainstay.v1.Sites", "Follow Resume Forget");
 
         ANYBODY.pages("/version /health /livez /readyz /liveness /readiness");
         ANYBODY.pages("/ /primary /master /leader /read-write /standby-leader /standby_leader");

@@ -177,8 +177,7 @@ public final class SqlServer implements AutoCloseable {
         var transactions = new TransactionManager(store);
         var eventLog = new EventLog(gateway, dependencies.silentMillis, dependencies.offer);
         var digestCheck = new DigestCheck(gateway, dependencies.renew);
-        var log =
-                new LogStatistics(dependencies.gauges, identity.currentDirectory(), store.times());
+        var log = new LogStatistics(dependencies.gauges, identity.entryDirectory(), store.times());
         var cluster = new NodeCluster(gateway, eventLog, digestCheck, log);
         cluster.setArchive(dependencies.archiver.service());
         cluster.setHbaRules(() -> HbaFileRules.of(rules));

@@ -86,6 +86,16 @@ final class MetricNames {
                             "apply_stalled_seconds",
                             "Time for which committed entries have waited while none was"
                                     + " applied."),
+                    gauge(
+                            "log.upstream.streaming",
+                            "upstream_streaming",
+                            "On a cascading replica or a standby cluster: 1 while the leader's"
+                                    + " entries reach this node."),
+                    gauge(
+                            "log.upstream.lag.bytes",
+                            "upstream_lag_bytes",
+                            "On a cascading replica or a standby cluster: how far this node is"
+                                    + " behind the last position that it heard of."),
                     counter("log.elections.won", "elections_won", "Elections that it has won."),
                     counter(
                             "log.readindex.reads",

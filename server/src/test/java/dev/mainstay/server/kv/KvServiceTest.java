@@ -339,6 +339,7 @@ class KvServiceTest {
             assertThat(error(() -> etcd.put("a", "1")))
                     .isEqualTo(
                             switch (reason) {
+                                case READ_ONLY -> "9 mainstay: the cluster is a standby, or fenced";
                                 case NOT_LEADER, NO_QUORUM -> "14 etcdserver: no leader";
                                 case QUEUE_FULL -> "8 etcdserver: too many requests";
                                 case DISK_FULL -> "8 etcdserver: mvcc: database space exceeded";

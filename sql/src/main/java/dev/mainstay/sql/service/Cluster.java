@@ -1,5 +1,6 @@
 package dev.mainstay.sql.service;
 
+import dev.mainstay.sql.error.SqlException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -45,6 +46,38 @@ public interface Cluster {
     ///
     /// @param isReplica whether it joins without a vote
     String announce(String address, boolean isReplica);
+
+    /// Like [#announce], for a replica that follows the member `upstream` instead of the leader.
+    default String announceCascading(String address, String upstream) {
+        throw SqlException.unsupported("a cascading replica");
+    }
+
+    /// Returns the nodes that pull entries from this node: cascading replicas, and nodes of standby
+    /// clusters.
+    default List<Node> downstreams() {
+        return List.of();
+    }
+
+    /// Returns null unless this node pulls its entries from another node.
+    default @Nullable Upstream upstream() {
+        return null;
+    }
+
+    default Site site() {
+        return Site.PRIMARY;
+    }
+
+    /// The role of this node's whole cluster.
+    enum Site {
+        PRIMARY,
+        STANDBY,
+        /// A former primary that takes no more writes.
+        FENCED
+    }
+
+    /// @param sqlAddress null if this node has no upstream now, or follows an archive
+    /// @param isStreaming whether the entries that a leader commits reach this node
+    record Upstream(@Nullable String sqlAddress, boolean isStreaming) {}
 
     /// Removes a member and allows a new one of the same kind to join, like [#remove] and
     /// [#announce]. Removes nothing if the address is not acceptable.
@@ -116,7 +149,7 @@ public interface Cluster {
 
     /// The status of one member.
     ///
-    /// @param role leader, follower, replica, candidate, joining or down
+    /// @param role leader, follower, replica, candidate, joining, standby_leader, standby or down
     /// @param lsn up to where it has certainly applied all transactions; null if this node cannot
     ///   tell
     /// @param lagMicros the age of the oldest transaction that it lacks; null if it lacks none
@@ -124,6 +157,8 @@ public interface Cluster {
     /// @param votes false for a replica, which no majority needs
     /// @param sender the process that replicates to it, if this node does
     /// @param intake null if it has not reported, because it is down or runs an older release
+    /// @param upstream the node that it pulls from, or empty if it has none now; null for a member
+    ///   that the leader replicates to
     record Node(
             String name,
             String role,
@@ -135,7 +170,8 @@ public interface Cluster {
             Addresses addresses,
             boolean votes,
             @Nullable Sender sender,
-            @Nullable ReplicationProgress intake) {
+            @Nullable ReplicationProgress intake,
+            @Nullable String upstream) {
 
         public boolean isUp() {
             return !role.equals("down");

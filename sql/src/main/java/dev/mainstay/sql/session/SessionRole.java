@@ -30,10 +30,10 @@ final class SessionRole {
     }
 
     /// The value for `pg_is_in_recovery()` and the replication views. A session with `ha.route =
-    /// leader` sees a primary on every node.
+    /// leader` sees a primary on every node, unless the whole cluster is read-only.
     boolean isInRecovery() {
         if (transactions.store().isStandby()) {
-            return !settings.get("ha.route").equals("leader");
+            return !settings.get("ha.route").equals("leader") || transactions.store().isReadOnly();
         }
         hasLed = true;
         return false;
@@ -42,7 +42,10 @@ final class SessionRole {
     /// Whether the session is read-only, and by default reads this node's local state. Every other
     /// session writes through the leader.
     boolean isStandby() {
-        return isInRecovery() && !(hasLed && settings.get("ha.on_demote").equals("route"));
+        return isInRecovery()
+                && (!hasLed
+                        || !settings.get("ha.on_demote").equals("route")
+                        || transactions.store().isReadOnly());
     }
 
     /// Records that the node has begun or ceased to lead. Returns whether the session must be

@@ -74,20 +74,25 @@ final class ClusterTables {
         return (System.currentTimeMillis() - EPOCH_MILLIS) * MILLI;
     }
 
-    /// Produces `pg_stat_replication`: a row for each logical consumer of this node, and on the
-    /// leader for each follower that responds now. A follower reports entries only once they are on
-    /// its disk, so the sent and written positions equal the flushed one.
+    /// Produces `pg_stat_replication`: a row for each logical consumer of this node, for each node
+    /// that pulls from it, and on the leader for each follower that responds now. A follower
+    /// reports entries only once they are on its disk, so the sent and written positions equal the
+    /// flushed one.
     private static void senders(SystemScan request) {
         ServerTables.served("pg_stat_replication").read(request);
-        if (isInRecovery(request)) {
-            return;
-        }
         var self = cluster(request).self();
-        var nodes = cluster(request).nodes();
+        var nodes = new ArrayList<>(cluster(request).downstreams());
+        if (!isInRecovery(request)) {
+            nodes.addAll(
+                    0,
+                    cluster(request).nodes().stream()
+                            .filter(node -> node.upstream() == null)
+                            .toList());
+        }
         var named = request.env().setting("synchronous_standby_names");
         var names = StandbyNames.parse(named == null ? "" : named);
         for (var node : nodes) {
-            if (node.name().equals(self) || !node.isUp()) {
+            if ((node.name().equals(self) && node.upstream() == null) || !node.isUp()) {
                 continue;
             }
             var intake = node.intake();
@@ -182,18 +187,15 @@ final class ClusterTables {
             return;
         }
         var position = cluster(request).position();
-        var leader =
-                cluster(request).nodes().stream()
-                        .filter(Node::isLeader)
-                        .map(node -> node.addresses().sql())
-                        .findFirst()
-                        .orElse(null);
+        var upstream = cluster(request).upstream();
+        var leader = upstream == null ? leaderAddress(request) : upstream.sqlAddress();
+        boolean isStreaming = upstream == null ? leader != null : upstream.isStreaming();
         long staleness = cluster(request).stalenessMillis();
         var heard = staleness < 0 ? null : now() - staleness * MILLI;
         var cells =
                 new SystemRowBuilder(15)
                         .int4((int) ProcessHandle.current().pid())
-                        .text(leader == null ? "waiting" : "streaming")
+                        .text(isStreaming ? "streaming" : "waiting")
                         .nulls(2)
                         .value(position.lsn())
                         .value(position.lsn())
@@ -211,6 +213,14 @@ final class ClusterTables {
                 cells.text(host(leader))
                         .int4(port(leader))
                         .text(Cluster.Addresses.connectionText(leader)));
+    }
+
+    private static @Nullable String leaderAddress(SystemScan request) {
+        return cluster(request).nodes().stream()
+                .filter(Node::isLeader)
+                .map(node -> node.addresses().sql())
+                .findFirst()
+                .orElse(null);
     }
 
     private static void slots(SystemScan request) {
@@ -406,7 +416,10 @@ final class ClusterTables {
         var nodes = cluster(request).nodes();
         var leader = leader(nodes);
         for (var node : nodes) {
-            var upstream = node.isLeader() || !node.isUp() ? null : leader;
+            var upstream = node.upstream() == null ? leader : node.upstream();
+            if (node.isLeader() || !node.isUp() || "".equals(upstream)) {
+                upstream = null;
+            }
             request.add(new SystemRowBuilder(3).text(node.name()).text(upstream).text(node.role()));
         }
     }
@@ -428,7 +441,17 @@ final class ClusterTables {
         problems.addAll(SubscriptionTables.problems(request));
         String status;
         String detail;
-        if (reachable < majority || leader == null) {
+        if (cluster(request).site() == Cluster.Site.FENCED) {
+            status = "fenced";
+            detail = "another site takes over: no writes, local reads only";
+        } else if (cluster(request).site() == Cluster.Site.STANDBY) {
+            var upstream = cluster(request).upstream();
+            boolean isStreaming = upstream != null && upstream.isStreaming();
+            status = isStreaming && reachable >= majority ? "standby" : "critical";
+            detail =
+                    (isStreaming ? "follows its primary" : "has lost touch with its primary")
+                            + (reachable < majority ? "; no majority for a promotion" : "");
+        } else if (reachable < majority || leader == null) {
             status = "unavailable";
             detail = "no leader that a majority follows: no writes, local reads only";
         } else if (survived == 0) {

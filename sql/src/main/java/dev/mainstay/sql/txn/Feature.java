@@ -1,5 +1,8 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+
 /// Something that a node of an older build would refuse or misread, with the format that introduces
 /// it. A feature may be used once the group's format has reached that number: see
 /// [ReplicatedStore#allows]. The number of a released feature never changes.
@@ -42,6 +45,9 @@ public enum Feature {
 
     /// The settings of the archive, which every member must obey by keeping its log.
     ARCHIVE(3, "archiving"),
+    /// Nodes that pull committed entries from any node, their registration, and the fence of a
+    /// site.
+    PULLED_ENTRIES(3, "a cascading replica or a standby cluster"),
 
     /// Publications, replica identities, slots for `pgoutput`, and subscriptions.
     LOGICAL_REPLICATION(3, "logical replication"),
@@ -69,5 +75,17 @@ public enum Feature {
 
     public String description() {
         return description;
+    }
+
+    /// Returns the error for a cluster whose format does not allow the feature yet.
+    public SqlException unavailable() {
+        return new SqlException(
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        description + " cannot be used until the upgrade is finished")
+                .withDetail("Every member must read format %d.".formatted(format))
+                .withHint(
+                        "Finish the upgrade: start the new version on every member, or remove"
+                                + " the members that are gone. TABLE ha.upgrade_status lists"
+                                + " them.");
     }
 }

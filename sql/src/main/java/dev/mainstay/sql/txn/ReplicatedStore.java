@@ -87,6 +87,11 @@ public interface ReplicatedStore {
         return term() == 0;
     }
 
+    /// Returns whether the whole cluster takes no writes, because it is a standby or is fenced.
+    default boolean isReadOnly() {
+        return false;
+    }
+
     /// Returns the term of the leader that preceded this node's `term`, or 0 if it is unknown.
     long termBefore(long term);
 

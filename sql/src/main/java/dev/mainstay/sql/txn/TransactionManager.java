@@ -1,7 +1,5 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
@@ -257,14 +255,7 @@ public final class TransactionManager {
     public void require(Feature feature) {
         store.awaitFormat();
         if (!store.allows(feature)) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            feature.description() + " cannot be used until the upgrade is finished")
-                    .withDetail("Every member must read format %d.".formatted(feature.format()))
-                    .withHint(
-                            "Finish the upgrade: start the new version on every member, or remove"
-                                    + " the members that are gone. TABLE ha.upgrade_status lists"
-                                    + " them.");
+            throw feature.unavailable();
         }
     }
 

@@ -44,7 +44,8 @@ public record OneNodeCluster(
         var addresses = new Addresses("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3", "127.0.0.1:4");
         long lsn = position().lsn();
         var nodes = new ArrayList<Node>();
-        nodes.add(new Node(self(), role, 1, lsn, null, 0, "test", addresses, true, null, null));
+        nodes.add(
+                new Node(self(), role, 1, lsn, null, 0, "test", addresses, true, null, null, null));
         var intake =
                 new ReplicationProgress(
                         lsn + 1, null, 7, false, 3, new Applied(1, 2, lsn, 0, 0), new Rate(5, 6));
@@ -62,7 +63,8 @@ public record OneNodeCluster(
                             addresses,
                             true,
                             sender,
-                            intake));
+                            intake,
+                            null));
         }
         return nodes;
     }

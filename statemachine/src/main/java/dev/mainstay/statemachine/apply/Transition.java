@@ -68,6 +68,7 @@ public final class Transition {
     private final Outcomes outcomes;
     private final StagedParts staged;
     private final Commits commits;
+    private final Fence fence;
 
     /// The transactions whose intents are visible and unfolded in the stored state.
     private List<IntentSet> committed = List.of();
@@ -81,6 +82,7 @@ public final class Transition {
         outcomes = new Outcomes(rows);
         staged = new StagedParts(rows);
         commits = new Commits(recent, staged);
+        fence = new Fence(new StateReader(rows));
     }
 
     /// The transactions whose clients wait on this member, and the budget for all their answers.
@@ -107,12 +109,16 @@ public final class Transition {
             List<ByteBuffer> commands,
             Predicate<TxnId> isAwaited,
             ByteBatch batch) {
+        var entry = decode(commands);
+        if (fence.blocks(entry, before)) {
+            return Fence.skip(entry, before, header);
+        }
         committed = before.large().committed();
         var intents = new IntentDrafts(rows, before.large(), batch);
         var draft = new Draft(stored, versions, intents, before, header.leaderMicros, batch);
         var results = new CommandResult[commands.size()];
         var waiters = new Waiters(isAwaited, AnswerBudget.ofEntry());
-        var entry = decode(commands);
+
         if (versions.isWaitingForDisk()) {
             versions.readAhead(keysToReadAhead(entry));
         }
@@ -205,6 +211,9 @@ public final class Transition {
             versions.clear();
         }
         outcomes.settle();
+        if (applied.changesSettings()) {
+            fence.reload();
+        }
     }
 
     /// Drops the pending cache updates, because the batch was not written.

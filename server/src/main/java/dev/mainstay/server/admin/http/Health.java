@@ -43,7 +43,7 @@ final class Health {
     boolean passes(HealthCheck check, HealthQuery query) {
         return switch (check) {
             case PRIMARY -> isPrimary();
-            case STANDBY_LEADER -> false;
+            case STANDBY_LEADER -> isStandbyLeader();
             case ASYNCHRONOUS -> isReplica(query) && !isQuorum(query);
             case REPLICA -> isReplica(query);
             case READ_ONLY -> isPrimary() || isReplica(query);
@@ -73,7 +73,22 @@ final class Health {
     }
 
     private boolean claimsToLead() {
-        return status.isLeader() && status.isReady();
+        return status.isLeader() && status.isReady() && !gateway.isReadOnly();
+    }
+
+    /// Returns whether this node of a standby cluster follows no other node of that cluster.
+    boolean isStandbyLeader() {
+        return gateway.isStandbyCluster() && isStandby() && status.self().equals(status.leader());
+    }
+
+    /// Returns whether the cluster is a former primary, whose data are out of date.
+    boolean isFenced() {
+        return gateway.isFenced() && !gateway.isStandbyCluster();
+    }
+
+    private boolean isStreaming() {
+        var pulled = gateway.pullStatus();
+        return pulled == null ? status.leader() != null : pulled.isStreaming();
     }
 
     private boolean provesToLead() {
@@ -100,7 +115,7 @@ final class Health {
     }
 
     private boolean isStandby() {
-        return isRunning() && !isStarting && !status.isLeader();
+        return isRunning() && !isStarting && !status.isLeader() && !isFenced();
     }
 
     private boolean isReplica(HealthQuery query) {
@@ -114,6 +129,7 @@ final class Health {
     private boolean isQuorum(HealthQuery query) {
         var membership = gateway.membership();
         return isReplica(query)
+                && !gateway.isStandbyCluster()
                 && membership.find(status.self()).isPresent()
                 && !membership.isReplica(status.self());
     }
@@ -127,6 +143,7 @@ final class Health {
     /// `maximum_lag_on_failover`.
     boolean isReady(HealthQuery query) {
         return isPrimary()
+                || (gateway.isStandbyCluster() && isStandby() && isWithin(query.lag()))
                 || (isStandby()
                         && status.leader() != null
                         && isWithin(OptionalLong.of(query.lag().orElse(1 << 20))));
@@ -135,11 +152,11 @@ final class Health {
     /// Returns whether the lag is within a bound. Without a leader the lag is unknown, and exceeds
     /// any bound.
     private boolean isWithin(OptionalLong lagMax) {
-        return lagMax.isEmpty() || (status.leader() != null && lagBytes() <= lagMax.getAsLong());
+        return lagMax.isEmpty() || (isStreaming() && lagBytes() <= lagMax.getAsLong());
     }
 
     String replicationState() {
-        return status.leader() == null ? "starting" : "streaming";
+        return isStreaming() ? "streaming" : "starting";
     }
 
     long lagEntries() {

@@ -46,6 +46,9 @@ final class StatusPages {
     }
 
     private static String role(Health health) {
+        if (health.isStandbyLeader()) {
+            return "standby_leader";
+        }
         return health.leads() ? "primary" : "replica";
     }
 
@@ -92,7 +95,12 @@ final class StatusPages {
         own.put("member", status.self().toString());
         boolean isReplica =
                 status.role() == Role.FOLLOWER && gateway.membership().isReplica(status.self());
-        own.put("role", isReplica ? "replica" : RoleNames.of(status.role()));
+        var role = isReplica ? "replica" : RoleNames.of(status.role());
+        if (gateway.isStandbyCluster() && status.role() == Role.FOLLOWER) {
+            role = health.isStandbyLeader() ? "standby_leader" : "standby";
+        }
+        own.put("role", role);
+        own.put("fenced", health.isFenced());
         own.put("leader", status.leader() == null ? "" : status.leader().name());
         own.put("ready", health.isReady(HealthQuery.NONE));
         own.put("term", status.term());
@@ -141,7 +149,8 @@ final class StatusPages {
         boolean isReplica = gateway.membership().isReplica(member.id());
         var page = new LinkedHashMap<String, Object>();
         page.put("name", member.id().name());
-        page.put("role", isLeader ? "leader" : isReplica ? "replica" : "quorum_standby");
+        var follower = isReplica || gateway.isStandbyCluster() ? "replica" : "quorum_standby";
+        page.put("role", report.role().endsWith("leader") ? report.role() : follower);
         page.put("state", isDown ? "stopped" : isLeader ? "running" : "streaming");
         var security = config.security();
         boolean isEncrypted = security.isHttpEncrypted() && security.certificate() != null;

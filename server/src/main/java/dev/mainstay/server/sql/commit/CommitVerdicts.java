@@ -2,6 +2,7 @@ package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.consensus.GroupCommit;
 import dev.mainstay.consensus.ProposalFailure;
+import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -76,11 +77,25 @@ final class CommitVerdicts {
         };
     }
 
+    /// Throws on a standby cluster and on a fenced one, where waiting for a leader is useless.
+    static void requireWritable(Gateway gateway) {
+        if (gateway.isReadOnly()) {
+            throw refused(ProposalFailure.Reason.READ_ONLY);
+        }
+    }
+
     static SqlException refused(ProposalFailure.Reason reason) {
         return switch (reason) {
             case DISK_FULL ->
                     new SqlException(
                             SqlState.DISK_FULL, "could not write: no space left on device");
+            case READ_ONLY ->
+                    new SqlException(
+                                    SqlState.READ_ONLY_SQL_TRANSACTION,
+                                    "cannot write during recovery")
+                            .withDetail(
+                                    "This cluster is a standby, or another site takes over from"
+                                            + " it.");
             case TOO_LARGE ->
                     new SqlException(
                                     SqlState.PROGRAM_LIMIT_EXCEEDED, "the transaction is too large")

@@ -254,6 +254,7 @@ public final class GatewayStore implements ReplicatedStore {
             if (id.isNodeGenerated()) {
                 return id.low();
             }
+            CommitVerdicts.requireWritable(gateway);
             if (deadline - System.nanoTime() < 0) {
                 throw unavailable("this node has just started");
             }
@@ -264,6 +265,11 @@ public final class GatewayStore implements ReplicatedStore {
     @Override
     public long term() {
         return gateway.leadingTerm();
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return gateway.isReadOnly();
     }
 
     @Override
@@ -331,6 +337,7 @@ public final class GatewayStore implements ReplicatedStore {
             if (term() != 0) {
                 throw new LockOwner.LostException();
             }
+            CommitVerdicts.requireWritable(gateway);
             var status = gateway.status();
             var leader = status.leader();
             if (leader != null && !leader.equals(status.self())) {

@@ -33,7 +33,7 @@ final class LeaderViews {
     /// Returns a view on the leader, or null if the local state is fresh enough, the session does
     /// not want the leader's, or the leader cannot be reached.
     @Nullable ReadView openIfStale(Recency recency) {
-        if (recency.whenStale() != WhenStale.LEADER || isEnough(recency)) {
+        if (recency.whenStale() != WhenStale.LEADER || gateway.isReadOnly() || isEnough(recency)) {
             return null;
         }
         try {

@@ -61,7 +61,7 @@ final class RetriedCommand {
 
     private boolean isWorthRetrying(ProposalFailure.Reason reason) {
         return switch (reason) {
-            case DISK_FULL, SHUTTING_DOWN, TOO_LARGE -> false;
+            case DISK_FULL, SHUTTING_DOWN, TOO_LARGE, READ_ONLY -> false;
             case NOT_LEADER, NO_QUORUM, QUEUE_FULL, TIMED_OUT ->
                     gateway.status().leader() != null
                             && !gateway.isCutOff()

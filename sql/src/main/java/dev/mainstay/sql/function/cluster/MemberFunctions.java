@@ -61,7 +61,10 @@ public final class MemberFunctions {
 
     /// Adds a member. A voter starts to vote as soon as it has caught up, with no further step. A
     /// replica does not vote until it is promoted.
-    private static Object add(CallSite call, @Nullable Object[] arguments) {
+    private static @Nullable Object add(CallSite call, @Nullable Object[] arguments) {
+        if (arguments[0] == null || arguments[1] == null) {
+            return null;
+        }
         checkMayChange(call, "add_member");
         var role = String.valueOf(arguments[1]);
         if (role.equals("witness")) {
@@ -74,8 +77,17 @@ public final class MemberFunctions {
                     .withHint("It is \"voter\" or \"replica\".");
         }
         var address = String.valueOf(arguments[0]);
+        var upstream = (String) arguments[2];
+        if (upstream != null && role.equals("voter")) {
+            throw new SqlException(
+                            SqlState.INVALID_PARAMETER_VALUE, "a voter cannot have an upstream")
+                    .withHint("Add role => 'replica'.");
+        }
         audit(call, "ha.add_member", address);
-        return start(cluster(call).announce(address, role.equals("replica")));
+        return start(
+                upstream == null
+                        ? cluster(call).announce(address, role.equals("replica"))
+                        : cluster(call).announceCascading(address, upstream));
     }
 
     private static String start(String join) {

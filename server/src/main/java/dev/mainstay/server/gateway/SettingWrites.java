@@ -1,0 +1,37 @@
+package dev.mainstay.server.gateway;
+
+import dev.mainstay.consensus.LogOperationException;
+import dev.mainstay.consensus.LogOperationException.Kind;
+import dev.mainstay.statemachine.command.Command.PutSetting;
+import dev.mainstay.statemachine.command.Verdict;
+import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
+import org.jspecify.annotations.Nullable;
+
+/// Changes replicated settings, and blocks until the change is applied on this node.
+public record SettingWrites(Gateway gateway, Duration timeout)
+        implements MemberAnnouncements.Settings {
+
+    @Override
+    public void put(String name, byte @Nullable [] value)
+            throws LogOperationException, InterruptedException {
+        put(name, value, null);
+    }
+
+    /// @param expected see [PutSetting]
+    public void put(String name, byte @Nullable [] value, byte @Nullable [] expected)
+            throws LogOperationException, InterruptedException {
+        var answer = new ArrayBlockingQueue<Outcome>(1);
+        var command = new PutSetting(gateway.newId(), gateway.since(), name, value, expected);
+        gateway.write(command, System.nanoTime() + timeout.toNanos(), answer::add);
+        var outcome = answer.take();
+        // The id may have expired on the way, if this member is far behind.
+        if (outcome instanceof Outcome.Applied(_, _, var result)
+                && result.verdict() instanceof Verdict.Done) {
+            return;
+        }
+        throw gateway.isReadOnly()
+                ? new LogOperationException(Kind.FAILED, "the cluster is a standby, or fenced")
+                : new LogOperationException(Kind.TIMED_OUT, "not stored: " + outcome);
+    }
+}

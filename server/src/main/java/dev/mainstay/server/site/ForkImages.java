@@ -1,0 +1,56 @@
+package dev.mainstay.server.site;
+
+import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.consensus.LogPosition;
+import dev.mainstay.server.backup.StateImage;
+import dev.mainstay.server.follow.PulledLog;
+import dev.mainstay.server.group.Timelines;
+import dev.mainstay.statemachine.Store;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes the states that a node needs when another site has taken over from its history.
+///
+/// @param directory the node's data directory
+public record ForkImages(Path directory, long cluster, Supplier<Store> store)
+        implements PulledLog.Images {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ForkImages.class);
+
+    /// A checkpoint links the state's files, so it takes neither time nor space.
+    private Path checkpoint() throws IOException {
+        var image = directory.resolve("outgoing").resolve("fork");
+        DurableFiles.deleteTree(image);
+        var _ = store.get().writeCheckpoint(image);
+        return image;
+    }
+
+    @Override
+    public Path rewind(LogPosition fork) throws IOException {
+        var image = checkpoint();
+        StateImage.rewind(image, fork.index().value(), fork.term());
+        return image;
+    }
+
+    @Override
+    public void saveDiverged() throws IOException {
+        var now = store.get();
+        var file =
+                directory.resolve(
+                        "diverged-%d-%d.backup"
+                                .formatted(Timelines.of(now).number(), now.position().index()));
+        var image = checkpoint();
+        try {
+            StateImage.writeBackup(image, cluster, file);
+        } finally {
+            DurableFiles.deleteTree(image);
+        }
+        LOG.warn(
+                "this node's history has parted from its primary's. Its data are kept in {}, which"
+                        + " mainstay restore opens",
+                file);
+    }
+}
