@@ -6,6 +6,7 @@
   <properties>
     <!-- Tests with this tag start real nodes; they run with -Dblackbox -->
     <blackbox.tests>blackbox</blackbox.tests>
+    <debezium.version>3.7.1.Final</debezium.version>
   </properties>
   <dependencies>
     <dependency><groupId>dev.mainstay</groupId><artifactId>client</artifactId></dependency>
@@ -18,6 +19,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.debezium</groupId><artifactId>debezium-api</artifactId><version>${debezium.version}</version><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
@@ -77,6 +79,15 @@
       <activation><property><name>blackbox</name></property></activation>
       <!-- A tag that no test has: nothing is excluded but the long forms. -->
       <properties><blackbox.tests>none</blackbox.tests></properties>
+    </profile>
+    <profile>
+      <!-- The 39 MB that Debezium needs to run, for LogicalConsumersTest. -->
+      <id>debezium</id>
+      <activation><property><name>debezium</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.debezium</groupId><artifactId>debezium-embedded</artifactId><version>${debezium.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>io.debezium</groupId><artifactId>debezium-connector-postgres</artifactId><version>${debezium.version}</version><scope>test</scope></dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

@@ -277,7 +277,12 @@ final class SessionContext {
         }
     }
 
-    /// Returns how many transactions were ended inside statements. Such a statement cannot be
+    /// Keeps the running statement from being retried, because it has changed a replication slot.
+void forbidRetry() {
+innerTransactionEnds++;
+}
+
+/// Returns how many transactions were ended inside statements. Such a statement cannot be
     /// retried.
     int innerTransactionEnds() {
         return innerTransactionEnds;
