@@ -1,40 +1,51 @@
 package dev.mainstay.sql;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.change.SlotStore;
+import dev.mainstay.sql.service.OneNodeCluster;
+import dev.mainstay.sql.service.ReplicationSlots;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.RetainedRanges;
+import dev.mainstay.sql.txn.TransactionManager;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import dev.mainstay.sql.session.Login;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.Objects;
 import java.util.Random;
-import dev.mainstay.sql.service.ReplicationSlots;
-import dev.mainstay.sql.txn.RetainedRanges;
-import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import java.util.Set;
-import dev.mainstay.sql.change.SlotStore;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import dev.mainstay.sql.txn.TransactionManager;
-import dev.mainstay.sql.txn.MemoryReplica;
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.mainstay.sql.service.OneNodeCluster;
 
-/// Logical decoding where PostgreSQL cannot be the judge: the order of net changes, loads, and lost slots. `scripts/replication` has the rest.
+/// Logical decoding where PostgreSQL cannot be the judge: the order of net changes, loads, and lost
+/// slots. `scripts/replication` has the rest.
 class DecodingTest {
 
     private static final Pattern NUMBER = Pattern.compile("\\[\\w+]:(-?\\d+|null)");
-    private static final String CHANGES = "pg_logical_slot_get_changes('s', null, null, 'include-xids', '0', 'skip-empty-xacts', '1')";
+    private static final String CHANGES =
+            "pg_logical_slot_get_changes('s', null, null, 'include-xids', '0', 'skip-empty-xacts',"
+                    + " '1')";
 
     private final MemoryReplica replica = new MemoryReplica();
 
     /// A transaction of a few hundred rows spills, and commits by intents.
     private final TransactionManager transactions = replica.newDatabase(64 << 10);
 
-    private final Sessions sessions = new Sessions(transactions, new CatalogStore(), new SqlEngine(transactions, new OneNodeCluster()), 0, 10);
+    private final Sessions sessions =
+            new Sessions(
+                    transactions,
+                    new CatalogStore(),
+                    new SqlEngine(transactions, new OneNodeCluster()),
+                    0,
+                    10);
     private final TextClient client = new TextClient();
     private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
 
@@ -46,7 +57,9 @@ class DecodingTest {
 
     @BeforeEach
     void createSlot() {
-        run("create table t (id int primary key, u int unique, w int); create unique index on t (abs(w))");
+        run(
+                "create table t (id int primary key, u int unique, w int); create unique index on t"
+                        + " (abs(w))");
         run("select pg_create_logical_replication_slot('s', 'test_decoding')");
         run("set logical_decoding_work_mem = '64kB'");
     }
@@ -63,11 +76,16 @@ class DecodingTest {
         return answer.lines().filter(line -> !line.startsWith("SELECT ")).toList();
     }
 
-    /// Applies the slot's changes as a subscriber with the same unique indexes, and compares the result. Returns the changes.
+    /// Applies the slot's changes as a subscriber with the same unique indexes, and compares the
+    /// result. Returns the changes.
     private List<String> applyAndCompare() {
         var changes = run("select data from " + CHANGES + " where data like 'table%'");
         for (var change : changes) {
-            var values = NUMBER.matcher(change).results().map(match -> match.group(1).replace("null", "")).toList();
+            var values =
+                    NUMBER.matcher(change)
+                            .results()
+                            .map(match -> match.group(1).replace("null", ""))
+                            .toList();
             if (change.contains("TRUNCATE")) {
                 copy.clear();
                 taken.clear();
@@ -76,7 +94,7 @@ class DecodingTest {
             if (!change.contains("INSERT")) {
                 var old = copy.remove(values.getFirst());
                 assertThat(old).as(change).isNotNull();
-                uniqueValues(old).forEach(taken::remove);
+                uniqueValues(Objects.requireNonNull(old)).forEach(taken::remove);
             }
             if (!change.contains("DELETE")) {
                 var row = values.subList(values.size() - 3, values.size());
@@ -84,12 +102,15 @@ class DecodingTest {
                 assertThat(uniqueValues(row)).as(change).allMatch(taken::add);
             }
         }
-        assertThat(copy.values().stream().map(row -> String.join("|", row)).sorted().toList()).isEqualTo(run("table t").stream().sorted().toList());
+        assertThat(copy.values().stream().map(row -> String.join("|", row)).sorted().toList())
+                .isEqualTo(run("table t").stream().sorted().toList());
         return changes;
     }
 
     private static List<String> uniqueValues(List<String> row) {
-        return Stream.of("u" + row.get(1), "w" + row.get(2).replace("-", "")).filter(value -> value.length() > 1).toList();
+        return Stream.of("u" + row.get(1), "w" + row.get(2).replace("-", ""))
+                .filter(value -> value.length() > 1)
+                .toList();
     }
 
     @Test
@@ -111,7 +132,9 @@ class DecodingTest {
 
         run("update t set w = w + 10; update t set w = w - 13");
 
-        assertThat(applyAndCompare()).extracting(change -> change.split(": ", -1)[1]).containsExactly("DELETE", "UPDATE", "INSERT");
+        assertThat(applyAndCompare())
+                .extracting(change -> change.split(": ", -1)[1])
+                .containsExactly("DELETE", "UPDATE", "INSERT");
     }
 
     @Test
@@ -121,7 +144,9 @@ class DecodingTest {
             run("begin");
             for (int i = 0; i < 12; i++) {
                 // Many statements violate a unique index.
-                if (client.ask(session, "savepoint a; " + randomStatement(random)).contains("! 23505") || random.nextInt(10) == 0) {
+                if (client.ask(session, "savepoint a; " + randomStatement(random))
+                                .contains("! 23505")
+                        || random.nextInt(10) == 0) {
                     run("rollback to a");
                 }
             }
@@ -142,16 +167,22 @@ class DecodingTest {
         } else if (choice < 65) {
             return "update t set %s = %d where id = %d".formatted(column, a, b);
         } else if (choice < 90) {
-            return "update t set %1$s = %1$s + 96; update t set %1$s = (%1$s + %2$d) %% 8".formatted(column, a);
+            return "update t set %1$s = %1$s + 96; update t set %1$s = (%1$s + %2$d) %% 8"
+                    .formatted(column, a);
         } else if (choice < 94) {
-            return "insert into t values (%d, null, null) on conflict (id) do update set u = null".formatted(a);
+            return "insert into t values (%d, null, null) on conflict (id) do update set u = null"
+                    .formatted(a);
         }
-        return choice < 99 ? "alter table t alter u type %s using u + 0".formatted(a < 4 ? "int" : "bigint") : "truncate t";
+        return choice < 99
+                ? "alter table t alter u type %s using u + 0".formatted(a < 4 ? "int" : "bigint")
+                : "truncate t";
     }
 
     @Test
     void loadedRows_arriveAsInserts_alsoIfTheirStorageIsGoneSince() {
-        run("truncate t; insert into t select i, i, i from generate_series(1, 12000) i; alter table t alter u type bigint; update t set u = -u where id < 3");
+        run(
+                "truncate t; insert into t select i, i, i from generate_series(1, 12000) i; alter"
+                        + " table t alter u type bigint; update t set u = -u where id < 3");
         run("alter table t alter w type bigint");
         while (transactions.deleteGarbage()) {}
 
@@ -173,12 +204,20 @@ class DecodingTest {
 
     @Test
     void parentsAreInsertedFirst_andDeletedLast() {
-        run("create table child (id int primary key, parent int); create table parent (id int primary key); alter table child add foreign key (parent) references parent");
+        run(
+                "create table child (id int primary key, parent int); create table parent (id int"
+                        + " primary key); alter table child add foreign key (parent) references"
+                        + " parent");
         run("insert into parent values (1); insert into child values (1, 1)");
         run("delete from child; delete from parent");
 
-        assertThat(run("select substring(data from '\\.(\\w+: \\w+)') from " + CHANGES + " where data like 'table%'"))
-                .containsExactly("parent: INSERT", "child: INSERT", "child: DELETE", "parent: DELETE");
+        assertThat(
+                        run(
+                                "select substring(data from '\\.(\\w+: \\w+)') from "
+                                        + CHANGES
+                                        + " where data like 'table%'"))
+                .containsExactly(
+                        "parent: INSERT", "child: INSERT", "child: DELETE", "parent: DELETE");
     }
 
     @Test
@@ -188,10 +227,16 @@ class DecodingTest {
         var before = run("select ha.snapshot_lsn()").getFirst();
         run("truncate t; insert into t select i, i, i from generate_series(1, 2000) i");
 
-        assertThat(run("""
-                select bool_and(lsn > '%s' and lsn is distinct from previous), max(lsn) = max(lsn) filter (where data = 'COMMIT'), max(lsn) = ha.snapshot_lsn()
-                from (select *, lag(lsn) over () as previous from %s) m
-                """.formatted(before, CHANGES))).containsExactly("t|t|t");
+        assertThat(
+                        run(
+                                """
+                                select bool_and(lsn > '%s' and lsn is distinct from previous),
+                                  max(lsn) = max(lsn) filter (where data = 'COMMIT'),
+                                  max(lsn) = ha.snapshot_lsn()
+                                from (select *, lag(lsn) over () as previous from %s) m
+                                """
+                                        .formatted(before, CHANGES)))
+                .containsExactly("t|t|t");
     }
 
     @Test
@@ -201,7 +246,8 @@ class DecodingTest {
             client.ask(other, "select pg_create_logical_replication_slot('o', 'test_decoding')");
             client.ask(other, "create table t (id int); insert into t values (1); truncate t");
 
-            assertThat(client.ask(other, "select * from " + CHANGES)).isEqualTo("! 55000 replication slot \"s\" was not created in this database\n");
+            assertThat(client.ask(other, "select * from " + CHANGES))
+                    .isEqualTo("! 55000 replication slot \"s\" was not created in this database\n");
             assertThat(applyAndCompare()).isEmpty();
         }
         run("drop database other");
@@ -214,7 +260,8 @@ class DecodingTest {
         run("insert into t values (1, 1, 1)");
         assertThat(new SlotStore(transactions).limit(0, 0)).containsExactly("s");
 
-        assertThat(client.ask(session, "select * from " + CHANGES)).isEqualTo("! 55000 can no longer get changes from replication slot \"s\"\n");
+        assertThat(client.ask(session, "select * from " + CHANGES))
+                .isEqualTo("! 55000 can no longer get changes from replication slot \"s\"\n");
     }
 
     @Test
@@ -224,7 +271,8 @@ class DecodingTest {
         new RetainedRanges(transactions).release(Long.MAX_VALUE, 0);
         while (transactions.deleteGarbage()) {}
 
-        assertThat(client.ask(session, "select * from " + CHANGES)).startsWith("! 55000 can no longer");
+        assertThat(client.ask(session, "select * from " + CHANGES))
+                .startsWith("! 55000 can no longer");
         assertThat(run("select wal_status from pg_replication_slots")).containsExactly("lost");
     }
 
@@ -243,8 +291,16 @@ class DecodingTest {
     void duringAnUpgrade_onlyPermanentPhysicalSlotsCanBeCreated() {
         replica.setFormat(2);
 
-        assertThat(client.ask(session, "select pg_create_logical_replication_slot('a', 'pgoutput')")).startsWith("! 55000");
-        assertThat(client.ask(session, "select pg_create_physical_replication_slot('a', true, true)")).startsWith("! 55000");
+        assertThat(
+                        client.ask(
+                                session,
+                                "select pg_create_logical_replication_slot('a', 'pgoutput')"))
+                .startsWith("! 55000");
+        assertThat(
+                        client.ask(
+                                session,
+                                "select pg_create_physical_replication_slot('a', true, true)"))
+                .startsWith("! 55000");
         run("select pg_create_physical_replication_slot('a', true)");
     }
 }

@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Debezium's embedded engine, which rebuilds pgbench's tables. An engine knows one host, so whenever it fails another one starts at the next node, from the stored offsets.
+/// Debezium's embedded engine, which rebuilds pgbench's tables. An engine knows one host, so
+/// whenever it fails another one starts at the next node, from the stored offsets.
 final class DebeziumConsumer implements AutoCloseable {
 
     static final String SLOT = "debezium";
@@ -24,7 +25,7 @@ final class DebeziumConsumer implements AutoCloseable {
     private final List<Integer> ports;
     private final Path offsets;
     private final Thread thread;
-private final AtomicLong failingId = new AtomicLong();
+    private final AtomicLong failingId = new AtomicLong();
 
     /// Volatile, like the next: written by the supervising thread.
     private volatile @Nullable DebeziumEngine<?> engine;
@@ -46,22 +47,25 @@ private final AtomicLong failingId = new AtomicLong();
     }
 
     /// Makes the engine fail once, when it delivers the history row with this id.
-void failAt(long id) {
-failingId.set(id);
-}
+    void failAt(long id) {
+        failingId.set(id);
+    }
 
-/// Returns why the last engine ended.
+    /// Returns why the last engine ended.
     String lastEnd() {
         return lastEnd;
     }
 
     private void supervise() {
         for (int run = 0; !isClosed; run++) {
-            var next = DebeziumEngine.create(Json.class)
-                    .using(properties(ports.get(run % ports.size())))
-                    .using((DebeziumEngine.CompletionCallback) (_, message, _) -> lastEnd = message)
-                    .notifying(this::apply)
-                    .build();
+            var next =
+                    DebeziumEngine.create(Json.class)
+                            .using(properties(ports.get(run % ports.size())))
+                            .using(
+                                    (DebeziumEngine.CompletionCallback)
+                                            (_, message, _) -> lastEnd = message)
+                            .notifying(this::apply)
+                            .build();
             engine = next;
             next.run();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
@@ -95,7 +99,11 @@ failingId.set(id);
         converter.schemas.enable=false
         key.converter.schemas.enable=false
         value.converter.schemas.enable=false
-        """.formatted(port, SLOT, offsets).lines().map(line -> line.split("=", 2)).forEach(pair -> properties.setProperty(pair[0], pair[1]));
+        """
+                .formatted(port, SLOT, offsets)
+                .lines()
+                .map(line -> line.split("=", 2))
+                .forEach(pair -> properties.setProperty(pair[0], pair[1]));
         return properties;
     }
 
@@ -105,9 +113,9 @@ failingId.set(id);
         boolean isDelete = change.get("op").getAsString().equals("d");
         JsonObject row = change.getAsJsonObject(isDelete ? "before" : "after");
         if (row.has("id") && failingId.compareAndSet(row.get("id").getAsLong(), 0)) {
-throw new IllegalStateException("the consumer fails on purpose");
-}
-tables.apply(table, isDelete, column -> row.get(column).getAsLong());
+            throw new IllegalStateException("the consumer fails on purpose");
+        }
+        tables.apply(table, isDelete, column -> row.get(column).getAsLong());
     }
 
     @Override

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A PostgreSQL subscriber, Debezium and `pg_recvlogical` follow a cluster under pgbench while its leaders are killed. Needs `-Ddebezium`; `-Dkills=20` sets the number of kills.
+/// A PostgreSQL subscriber, Debezium and `pg_recvlogical` follow a cluster under pgbench while its
+/// leaders are killed. Needs `-Ddebezium`; `-Dkills=20` sets the number of kills.
 @Tag("blackbox")
 @Tag("long")
 class LogicalConsumersTest {
@@ -32,7 +33,7 @@ class LogicalConsumersTest {
     private static final int KILLS = Integer.getInteger("kills", 3);
     private static final int ACCOUNTS = Integer.getInteger("accounts", 100_000);
     private static final int MARKER_ROWS = 50;
-private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     /// The lowest id of the history rows that mark points in the stream. pgbench's are positive.
     private long marker;
@@ -40,10 +41,10 @@ private static final Duration PATIENCE = Duration.ofMinutes(3);
     private final List<Process> processes = new ArrayList<>();
     private final RebuiltTables ofDebezium = new RebuiltTables();
     private final RebuiltTables ofRecvlogical = new RebuiltTables();
-private List<Integer> ports = List.of();
+    private List<Integer> ports = List.of();
 
-/// How much of the output of `pg_recvlogical` has been applied.
-private long replayedBytes;
+    /// How much of the output of `pg_recvlogical` has been applied.
+    private long replayedBytes;
 
     @AfterEach
     void stopPrograms() {
@@ -54,31 +55,68 @@ private long replayedBytes;
     void everyConsumer_endsWithEqualTables_afterLeaderKills(@TempDir Path folder) throws Exception {
         var received = Files.createFile(folder.resolve("received"));
         try (var cluster = MainstayCluster.startCalm(3);
-                var postgres = PostgresServers.start(0, "wal_retrieve_retry_interval=200ms", "fsync=off")) {
+                var postgres =
+                        PostgresServers.start(
+                                0, "wal_retrieve_retry_interval=200ms", "fsync=off")) {
             ports = IntStream.range(0, cluster.size()).mapToObj(cluster::sqlPort).toList();
             var subscriber = List.of(postgres.port(0));
             publish(subscriber);
-            start("pg_recvlogical", "-d", conninfo(ports, "any"), "-S", "plain", "--start", "-F", "1", "-s", "1", "-f", received.toString());
-            try (var debezium = new DebeziumConsumer(ofDebezium, ports, folder.resolve("offsets"))) {
+            start(
+                    "pg_recvlogical",
+                    "-d",
+                    conninfo(ports, "any"),
+                    "-S",
+                    "plain",
+                    "--start",
+                    "-F",
+                    "1",
+                    "-s",
+                    "1",
+                    "-f",
+                    received.toString());
+            try (var debezium =
+                    new DebeziumConsumer(ofDebezium, ports, folder.resolve("offsets"))) {
                 debezium.start();
                 for (int kill = 0; kill <= KILLS; kill++) {
-                    var load = start("pgbench", "-n", "-c", "2", "-T", "3600", conninfo(ports, "read-write"));
+                    var load =
+                            start(
+                                    "pgbench",
+                                    "-n",
+                                    "-c",
+                                    "2",
+                                    "-T",
+                                    "3600",
+                                    conninfo(ports, "read-write"));
                     if (kill == 0) {
                         // The tables are copied under load, from a follower.
-                        rows(subscriber, "create subscription copy connection '%s' publication everything".formatted(conninfo(ports, "standby")));
+                        rows(
+                                subscriber,
+                                "create subscription copy connection '%s' publication everything"
+                                        .formatted(conninfo(ports, "standby")));
                     }
                     awaitLoad();
                     awaitConsumers(subscriber, debezium, received);
                     if (kill == 0) {
-rows(subscriber, "alter subscription copy connection '%s'".formatted(conninfo(ports, "read-write")));
-awaitConsumers(subscriber, debezium, received);
-}
-if (kill < KILLS) {
+                        rows(
+                                subscriber,
+                                "alter subscription copy connection '%s'"
+                                        .formatted(conninfo(ports, "read-write")));
+                        awaitConsumers(subscriber, debezium, received);
+                    }
+                    if (kill < KILLS) {
                         killLeader(cluster);
                     }
                     load.destroyForcibly().waitFor();
                 }
-                Await.until("pgbench's sessions have ended", PATIENCE, () -> rows(ports, "select from pg_stat_activity where application_name = 'pgbench'").isEmpty());
+                Await.until(
+                        "pgbench's sessions have ended",
+                        PATIENCE,
+                        () ->
+                                rows(
+                                                ports,
+                                                "select from pg_stat_activity where"
+                                                        + " application_name = 'pgbench'")
+                                        .isEmpty());
                 awaitConsumers(subscriber, debezium, received);
             }
             var expected = rows(ports, RebuiltTables.query());
@@ -91,7 +129,10 @@ if (kill < KILLS) {
 
     private void publish(List<Integer> subscriber) throws IOException {
         for (var server : List.of(ports, subscriber)) {
-            var made = ExternalCommand.run(List.of("pgbench", "-i", "-I", "tp", conninfo(server, "read-write")), PATIENCE);
+            var made =
+                    ExternalCommand.run(
+                            List.of("pgbench", "-i", "-I", "tp", conninfo(server, "read-write")),
+                            PATIENCE);
             assertThat(made.exit()).as(made.err()).isZero();
             rows(server, "alter table pgbench_history add id bigserial primary key");
         }
@@ -99,11 +140,15 @@ if (kill < KILLS) {
         rows(ports, "select pg_create_logical_replication_slot('plain', 'test_decoding')");
         rows(ports, "insert into pgbench_branches values (1, 0)");
         rows(ports, "insert into pgbench_tellers select i, 1, 0 from generate_series(1, 10) i");
-        rows(ports, "insert into pgbench_accounts select i, 1, 0 from generate_series(1, %d) i".formatted(ACCOUNTS));
+        rows(
+                ports,
+                "insert into pgbench_accounts select i, 1, 0 from generate_series(1, %d) i"
+                        .formatted(ACCOUNTS));
     }
 
     private void killLeader(MainstayCluster cluster) throws IOException {
-        int leader = ports.indexOf(Integer.valueOf(rows(ports, "select inet_server_port()").getFirst()));
+        int leader =
+                ports.indexOf(Integer.valueOf(rows(ports, "select inet_server_port()").getFirst()));
         cluster.kill(leader);
         cluster.restart(leader);
     }
@@ -111,60 +156,102 @@ if (kill < KILLS) {
     private void awaitLoad() {
         var count = "select count(*) from pgbench_history";
         long before = Long.parseLong(rows(ports, count).getFirst());
-        Await.until("pgbench commits", PATIENCE, () -> Long.parseLong(rows(ports, count).getFirst()) > before + 100);
+        Await.until(
+                "pgbench commits",
+                PATIENCE,
+                () -> Long.parseLong(rows(ports, count).getFirst()) > before + 100);
     }
 
-    /// Waits until every consumer has all that is committed now, so that the next kill meets three running streams.
-    private void awaitConsumers(List<Integer> subscriber, DebeziumConsumer debezium, Path received) {
+    /// Waits until every consumer has all that is committed now, so that the next kill meets three
+    /// running streams.
+    private void awaitConsumers(
+            List<Integer> subscriber, DebeziumConsumer debezium, Path received) {
         if (marker != 0) {
-// Debezium has left its snapshot behind, and must resume within the next transaction.
-debezium.failAt(marker - MARKER_ROWS / 2);
-}
-marker -= MARKER_ROWS;
-long id = marker + MARKER_ROWS - 1;
-rows(ports, "insert into pgbench_history (id, delta) select generate_series(%d, %d), 0".formatted(marker, id));
-        Await.until("PostgreSQL has copied all tables", PATIENCE, () -> rows(subscriber, "select from pg_subscription_rel where srsubstate <> 'r'").isEmpty());
-        Await.until("PostgreSQL has the marker", PATIENCE, () -> !rows(subscriber, "select from pgbench_history where id = " + id).isEmpty());
-        Await.until("Debezium has the marker", PATIENCE, () -> ofDebezium.hasHistory(id), debezium::lastEnd);
-        Await.until("pg_recvlogical has the marker", PATIENCE, () -> replay(received).hasHistory(id));
-        Await.until("all slots are active", PATIENCE, () -> rows(ports, "select slot_name from pg_replication_slots where active").equals(List.of("copy", DebeziumConsumer.SLOT, "plain")));
+            // Debezium has left its snapshot behind, and must resume within the next transaction.
+            debezium.failAt(marker - MARKER_ROWS / 2);
+        }
+        marker -= MARKER_ROWS;
+        long id = marker + MARKER_ROWS - 1;
+        rows(
+                ports,
+                "insert into pgbench_history (id, delta) select generate_series(%d, %d), 0"
+                        .formatted(marker, id));
+        Await.until(
+                "PostgreSQL has copied all tables",
+                PATIENCE,
+                () ->
+                        rows(subscriber, "select from pg_subscription_rel where srsubstate <> 'r'")
+                                .isEmpty());
+        Await.until(
+                "PostgreSQL has the marker",
+                PATIENCE,
+                () -> !rows(subscriber, "select from pgbench_history where id = " + id).isEmpty());
+        Await.until(
+                "Debezium has the marker",
+                PATIENCE,
+                () -> ofDebezium.hasHistory(id),
+                debezium::lastEnd);
+        Await.until(
+                "pg_recvlogical has the marker", PATIENCE, () -> replay(received).hasHistory(id));
+        Await.until(
+                "all slots are active",
+                PATIENCE,
+                () ->
+                        rows(ports, "select slot_name from pg_replication_slots where active")
+                                .equals(List.of("copy", DebeziumConsumer.SLOT, "plain")));
     }
 
-/// Applies the whole lines that `pg_recvlogical` has added to its file.
-private RebuiltTables replay(Path received) {
-try (var in = Files.newInputStream(received)) {
-in.skipNBytes(replayedBytes);
-var text = new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
-var whole = text.substring(0, text.lastIndexOf('\n') + 1);
-replayedBytes += whole.length();
-whole.lines().forEach(ofRecvlogical::apply);
-return ofRecvlogical;
-} catch (IOException e) {
-throw new UncheckedIOException(e);
-}
-}
+    /// Applies the whole lines that `pg_recvlogical` has added to its file.
+    private RebuiltTables replay(Path received) {
+        try (var in = Files.newInputStream(received)) {
+            in.skipNBytes(replayedBytes);
+            var text = new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+            var whole = text.substring(0, text.lastIndexOf('\n') + 1);
+            replayedBytes += whole.length();
+            whole.lines().forEach(ofRecvlogical::apply);
+            return ofRecvlogical;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     private static void assertSame(String consumer, List<String> found, List<String> expected) {
         var missing = new HashSet<>(expected);
         found.forEach(missing::remove);
         assertThat(missing.stream().limit(10)).as("rows that %s lacks", consumer).isEmpty();
-        assertThat(found.size()).as("the number of rows that %s has", consumer).isEqualTo(expected.size());
+        assertThat(found.size())
+                .as("the number of rows that %s has", consumer)
+                .isEqualTo(expected.size());
     }
 
     private Process start(String... line) throws IOException {
-        var process = new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+        var process =
+                new ProcessBuilder(line)
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start();
         processes.add(process);
         return process;
     }
 
     private static String conninfo(List<Integer> ports, String kind) {
-        return "host=%s port=%s user=postgres dbname=postgres target_session_attrs=%s".formatted(
-                ports.stream().map(_ -> "127.0.0.1").collect(Collectors.joining(",")), ports.stream().map(String::valueOf).collect(Collectors.joining(",")), kind);
+        return "host=%s port=%s user=postgres dbname=postgres target_session_attrs=%s"
+                .formatted(
+                        ports.stream().map(_ -> "127.0.0.1").collect(Collectors.joining(",")),
+                        ports.stream().map(String::valueOf).collect(Collectors.joining(",")),
+                        kind);
     }
 
     /// Runs a statement on whichever server takes writes, and returns its first column.
     private static List<String> rows(List<Integer> ports, String sql) {
-        var url = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",", "jdbc:postgresql://", "/postgres?user=postgres&targetServerType=primary&hostRecheckSeconds=0"));
+        var url =
+                ports.stream()
+                        .map(port -> "127.0.0.1:" + port)
+                        .collect(
+                                Collectors.joining(
+                                        ",",
+                                        "jdbc:postgresql://",
+                                        "/postgres?user=postgres&targetServerType=primary&hostRecheckSeconds=0"));
         var rows = new ArrayList<String>();
         try (var session = DriverManager.getConnection(url);
                 var statement = session.createStatement()) {

@@ -23,7 +23,11 @@ class ManualCommandsTest {
 
     /// Pages whose commands for the local cluster start further nodes, which takes long.
     private static final List<String> SLOW =
-            List.of("docs/backup.md", "docs/point-in-time-recovery.md", "docs/replace-a-node.md");
+            List.of(
+                    "docs/backup.md",
+                    "docs/capture-changes.md",
+                    "docs/point-in-time-recovery.md",
+                    "docs/replace-a-node.md");
 
     @Test
     void commandsForTheLocalCluster_workAsShown_andTheReferenceIsComplete() throws IOException {

@@ -1,21 +1,21 @@
 package dev.mainstay.server.pgwire;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.List;
-import java.util.Map;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.consensus.Await;
 import dev.mainstay.sql.txn.MemoryReplica;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 import org.postgresql.replication.LogSequenceNumber;
 import org.postgresql.replication.PGReplicationStream;
@@ -37,13 +37,16 @@ class ReplicationProtocolTest {
 
     @AfterEach
     void close() throws SQLException {
-        sender.close();
+        // The server may have closed the connection already.
+        sender.abort(Runnable::run);
         sql.close();
         port.close();
     }
 
     private Connection connect(String user, String replication) throws SQLException {
-        return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:%d/postgres?user=%s&replication=%s&preferQueryMode=simple&assumeMinServerVersion=15".formatted(port.port(), user, replication));
+        return DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:%d/postgres?user=%s&replication=%s&preferQueryMode=simple&assumeMinServerVersion=15"
+                        .formatted(port.port(), user, replication));
     }
 
     /// Returns the values of the first row.
@@ -61,11 +64,22 @@ class ReplicationProtocolTest {
     }
 
     private static void assertFails(Connection session, String text, String state, String message) {
-        assertThatThrownBy(() -> ask(session, text)).hasMessageContaining(message).isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo(state));
+        assertThatThrownBy(() -> ask(session, text))
+                .hasMessageContaining(message)
+                .isInstanceOfSatisfying(
+                        SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo(state));
     }
 
-    private static PGReplicationStream stream(Connection session, LogSequenceNumber start) throws SQLException {
-        return session.unwrap(PGConnection.class).getReplicationAPI().replicationStream().logical().withSlotName("s").withStartPosition(start).withSlotOption("include-xids", false).start();
+    private static PGReplicationStream stream(Connection session, LogSequenceNumber start)
+            throws SQLException {
+        return session.unwrap(PGConnection.class)
+                .getReplicationAPI()
+                .replicationStream()
+                .logical()
+                .withSlotName("s")
+                .withStartPosition(start)
+                .withSlotOption("include-xids", false)
+                .start();
     }
 
     private PGReplicationStream createAndStream() throws SQLException {
@@ -89,14 +103,26 @@ class ReplicationProtocolTest {
     @Test
     void anExportedSnapshot_endsWhereTheStreamBegins() throws Exception {
         ask(sql, "insert into t values (1)");
-        var slot = ask(sender, "CREATE_REPLICATION_SLOT \"s\" LOGICAL test_decoding (SNAPSHOT 'export');");
+        var slot =
+                ask(
+                        sender,
+                        "CREATE_REPLICATION_SLOT \"s\" LOGICAL test_decoding (SNAPSHOT 'export');");
         ask(sql, "insert into t values (2)");
 
-        ask(sql, "begin isolation level repeatable read; set transaction snapshot '%s'".formatted(slot.get(2)));
-        assertThat(ask(sql, "select max(id), ha.snapshot_lsn() from t")).containsExactly("1", slot.get(1));
+        ask(
+                sql,
+                "begin isolation level repeatable read; set transaction snapshot '%s'"
+                        .formatted(slot.get(2)));
+        assertThat(ask(sql, "select max(id), ha.snapshot_lsn() from t"))
+                .containsExactly("1", slot.get(1));
         ask(sql, "commit");
         assertThat(next(stream(sender, LogSequenceNumber.INVALID_LSN))).contains("id[integer]:2");
-        assertFails(sql, "begin isolation level repeatable read; set transaction snapshot '%s'".formatted(slot.get(2)), "22023", "invalid snapshot identifier");
+        assertFails(
+                sql,
+                "begin isolation level repeatable read; set transaction snapshot '%s'"
+                        .formatted(slot.get(2)),
+                "22023",
+                "invalid snapshot identifier");
     }
 
     @Test
@@ -108,10 +134,13 @@ class ReplicationProtocolTest {
         var slot = ask(sender, create);
         ask(sql, "insert into t values (2)");
 
-        assertThat(ask(sender, "select max(id), ha.snapshot_lsn() from t")).containsExactly("1", slot.get(1));
+        assertThat(ask(sender, "select max(id), ha.snapshot_lsn() from t"))
+                .containsExactly("1", slot.get(1));
         assertThat(isActive()).isTrue();
         sender.close();
-        Await.until("the temporary slot is gone", () -> ask(sql, "table pg_replication_slots").isEmpty());
+        Await.until(
+                "the temporary slot is gone",
+                () -> ask(sql, "table pg_replication_slots").isEmpty());
     }
 
     @Test
@@ -126,9 +155,11 @@ class ReplicationProtocolTest {
         stream.setFlushedLSN(ends.getFirst());
         stream.forceUpdateStatus();
         stream.close();
-        assertThat(ask(sender, "select confirmed_flush_lsn, active from pg_replication_slots")).containsExactly(ends.getFirst().asString(), "f");
+        assertThat(ask(sender, "select confirmed_flush_lsn, active from pg_replication_slots"))
+                .containsExactly(ends.getFirst().asString(), "f");
 
-        for (var start : Map.of(0L, 2, ends.get(1).asLong() - 1, 2, ends.get(1).asLong(), 3).entrySet()) {
+        for (var start :
+                Map.of(0L, 2, ends.get(1).asLong() - 1, 2, ends.get(1).asLong(), 3).entrySet()) {
             try (var again = stream(sender, LogSequenceNumber.valueOf(start.getKey()))) {
                 assertThat(next(again)).contains("id[integer]:" + start.getValue());
             }
@@ -140,19 +171,36 @@ class ReplicationProtocolTest {
         var stream = createAndStream();
         ask(sql, "create unlogged table other as select 1");
 
-        Await.until("the slot has no lag", () -> {
-            var _ = stream.readPending();
-            stream.setFlushedLSN(stream.getLastReceiveLSN());
-            stream.forceUpdateStatus();
-            return ask(sql, "select confirmed_flush_lsn = ha.snapshot_lsn() and flush_lsn = ha.snapshot_lsn() from pg_replication_slots, pg_stat_replication where pid = active_pid and state = 'streaming'").equals(List.of("t"));
-        });
-        assertThat(ask(sql, "select count(*) from pg_stat_activity where backend_type = 'walsender'")).containsExactly("1");
+        Await.until(
+                "the slot has no lag",
+                () -> {
+                    var _ = stream.readPending();
+                    stream.setFlushedLSN(stream.getLastReceiveLSN());
+                    stream.forceUpdateStatus();
+                    return ask(
+                                    sql,
+                                    "select confirmed_flush_lsn = ha.snapshot_lsn() and flush_lsn ="
+                                        + " ha.snapshot_lsn() from pg_replication_slots,"
+                                        + " pg_stat_replication where pid = active_pid and state ="
+                                        + " 'streaming'")
+                            .equals(List.of("t"));
+                });
+        assertThat(
+                        ask(
+                                sql,
+                                "select count(*) from pg_stat_activity where backend_type ="
+                                        + " 'walsender'"))
+                .containsExactly("1");
     }
 
     @Test
     void anActiveSlot_isRefusedToOthers_untilItsStreamEnds() throws Exception {
         var stream = createAndStream();
-        assertFails(sql, "select pg_drop_replication_slot('s')", "55006", "is active for PID " + sender.unwrap(PGConnection.class).getBackendPID());
+        assertFails(
+                sql,
+                "select pg_drop_replication_slot('s')",
+                "55006",
+                "is active for PID " + sender.unwrap(PGConnection.class).getBackendPID());
         assertThat(ask(sql, "select pid from pg_locks where locktype = 'advisory'")).isEmpty();
 
         try (var other = connect("postgres", "database")) {
@@ -179,14 +227,16 @@ class ReplicationProtocolTest {
         ask(sql, "insert into t values (1, repeat('x', 16000000))");
         var _ = stream(sender, LogSequenceNumber.INVALID_LSN);
 
-        Await.until("the sender has given up", () -> {
-            port.checkClients(System.nanoTime());
-            return !isActive();
-        });
+        Await.until(
+                "the sender has given up",
+                () -> {
+                    port.checkClients(System.nanoTime());
+                    return !isActive();
+                });
     }
 
     @Test
-    void aTerminatedSender_saysSo() throws Exception {
+    void aTerminatedSender_endsItsStream() throws Exception {
         var stream = createAndStream();
         ask(sql, "select pg_terminate_backend(active_pid) from pg_replication_slots");
 
@@ -199,22 +249,32 @@ class ReplicationProtocolTest {
         assertThat(ask(sender, "IDENTIFY_SYSTEM")).hasSize(4).endsWith("postgres");
         assertFails(sql, "IDENTIFY_SYSTEM", "42601", "syntax error");
         assertFails(sender, "IDENTIFY_SYSTEM now", "42601", "syntax error");
-        assertFails(sender, "CREATE_REPLICATION_SLOT s LOGICAL pgoutput (SNAPSHOT 'use', snapshot nothing)", "42601", "conflicting or redundant");
-        assertFails(sender, "CREATE_REPLICATION_SLOT s LOGICAL pgoutput (snapshot 'x')", "22023", "unrecognized value");
+        assertFails(
+                sender,
+                "CREATE_REPLICATION_SLOT s LOGICAL pgoutput (SNAPSHOT 'use', snapshot nothing)",
+                "42601",
+                "conflicting or redundant");
+        assertFails(
+                sender,
+                "CREATE_REPLICATION_SLOT s LOGICAL pgoutput (snapshot 'x')",
+                "22023",
+                "unrecognized value");
         assertFails(sender, "START_REPLICATION SLOT s LOGICAL 0/0", "42704", "does not exist");
         assertFails(sender, "START_REPLICATION 0/0", "0A000", "physical replication");
         assertFails(sender, "BASE_BACKUP", "0A000", "physical replication");
         ask(sender, "CREATE_REPLICATION_SLOT p PHYSICAL RESERVE_WAL");
         assertThat(ask(sender, "READ_REPLICATION_SLOT p")).startsWith("physical");
         assertFails(sender, "START_REPLICATION SLOT p LOGICAL 0/0", "55000", "cannot use physical");
-        assertThatThrownBy(() -> connect("postgres", "true")).hasMessageContaining("physical replication");
+        assertThatThrownBy(() -> connect("postgres", "true"))
+                .hasMessageContaining("physical replication");
     }
 
     @Test
     void onlyReplicationRoles_mayConnect() throws Exception {
         ask(sql, "create role plain login; create role feeder login replication");
 
-        assertThatThrownBy(() -> connect("plain", "database")).hasMessageContaining("must be superuser or replication role to start walsender");
+        assertThatThrownBy(() -> connect("plain", "database"))
+                .hasMessageContaining("must be superuser or replication role to start walsender");
         try (var feeder = connect("feeder", "database")) {
             assertThat(ask(feeder, "CREATE_REPLICATION_SLOT s LOGICAL pgoutput")).startsWith("s");
         }

@@ -278,11 +278,11 @@ final class SessionContext {
     }
 
     /// Keeps the running statement from being retried, because it has changed a replication slot.
-void forbidRetry() {
-innerTransactionEnds++;
-}
+    void forbidRetry() {
+        innerTransactionEnds++;
+    }
 
-/// Returns how many transactions were ended inside statements. Such a statement cannot be
+    /// Returns how many transactions were ended inside statements. Such a statement cannot be
     /// retried.
     int innerTransactionEnds() {
         return innerTransactionEnds;
