@@ -44,6 +44,13 @@ groups:
         annotations:
           summary: "The archive of {{ $labels.job }} is failing"
           description: "Writes go on, but recent commits may not be restorable. The column detail of ha.health says why."
+      - alert: MainstaySubscriptionFailing
+        expr: max by (job) (mainstay_subscriptions_failing) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A subscription of {{ $labels.job }} is failing"
+          description: "Its publisher keeps all changes meanwhile, and may fill its disk. The column error of ha.subscriptions says why."
       - alert: MainstayBehind
         expr: mainstay_staleness_seconds > 30
         for: 2m

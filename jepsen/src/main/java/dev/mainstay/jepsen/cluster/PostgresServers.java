@@ -121,6 +121,14 @@ public final class PostgresServers implements AutoCloseable {
                 "start");
     }
 
+    /// Stops a server, and starts it again.
+    ///
+    /// @param mode `fast`, or `immediate` for a crash
+    public void restart(int node, String mode) throws IOException {
+        asUser("pg_ctl", "-D", home.resolve("n" + node).toString(), "-m", mode, "-w", "stop");
+        start(node);
+    }
+
     private void sql(String statement) throws IOException {
         asUser(
                 "psql",

@@ -27,6 +27,7 @@ class ManualCommandsTest {
                     "docs/backup.md",
                     "docs/capture-changes.md",
                     "docs/point-in-time-recovery.md",
+                    "docs/reference/subscriptions.md",
                     "docs/replace-a-node.md");
 
     @Test

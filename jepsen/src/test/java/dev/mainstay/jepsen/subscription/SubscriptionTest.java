@@ -351,6 +351,34 @@ class SubscriptionTest {
 
     @Test
     @Tag("long")
+    void changes_arePublishedOnward_toAnotherMainstayDatabase() {
+        var tables = "create table t (k int primary key, u int unique, v text)";
+        onBoth(tables);
+        source.run("insert into t select g, g, repeat('x', 100) from generate_series(1, 60000) g");
+        var last = new SqlEndpoint(target.port(), name + "_last");
+        target.run("create database " + last.database());
+        last.run(tables + "; create table marker (n int primary key)");
+        target.run("create publication onward for all tables");
+        last.run(
+                "create subscription onward connection '"
+                        + target.connInfo()
+                        + "' publication onward");
+        last.await("select tables_to_copy from ha.subscriptions where name = 'onward'", "0");
+
+        subscribe("enabled");
+        source.run("update t set u = -u where k < 100; delete from t where k % 7 = 0");
+        last.await("table marker", source.value("update marker set n = n + 1 returning n"));
+
+        var digest = "select count(*), sum(k), sum(u) from t";
+        assertThat(last.run(digest)).isEqualTo(source.run(digest));
+        assertThat(target.answer("drop database " + last.database()).error().get('C'))
+                .isEqualTo("55006");
+        last.run("drop subscription onward");
+        assertThat(target.run("select from pg_replication_slots")).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
     void aRestoredCluster_leavesTheOriginalsSlotAlone(@TempDir Path folder) throws IOException {
         subscribe("enabled");
         catchUp();

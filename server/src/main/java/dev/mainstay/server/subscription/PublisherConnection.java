@@ -27,9 +27,18 @@ import org.postgresql.util.PSQLException;
 final class PublisherConnection implements AutoCloseable {
     private static final int OLDEST_VERSION = 15;
 
-    /// The publisher writes values under these settings, so that they are read back exactly.
+    /// Under these settings, values are read back exactly, and a copy is neither cut off by a
+    /// timeout nor silently filtered by a policy.
     private static final List<String> SETTINGS =
-            List.of("search_path = ''", "IntervalStyle = postgres", "extra_float_digits = 3");
+            List.of(
+                    "search_path = ''",
+                    "IntervalStyle = postgres",
+                    "extra_float_digits = 3",
+                    "TimeZone = 'UTC'",
+                    "statement_timeout = 0",
+                    "lock_timeout = 0",
+                    "idle_in_transaction_session_timeout = 0",
+                    "row_security = off");
 
     /// The SQLSTATEs and classes of failures that pass without anybody's help.
     private static final List<String> TRANSIENT = List.of("08", "25", "40", "53", "57", "55006");
@@ -62,6 +71,9 @@ final class PublisherConnection implements AutoCloseable {
             }
             for (var setting : SETTINGS) {
                 query("SET " + setting);
+            }
+            if (version >= 17) {
+                query("SET transaction_timeout = 0");
             }
         } catch (SQLException e) {
             abort(connection);
@@ -218,10 +230,13 @@ final class PublisherConnection implements AutoCloseable {
     }
 
     CopyOut copyOut(String what, String command) {
+        isWaiting = true;
         try {
             return driver.getCopyAPI().copyOut(command);
         } catch (SQLException e) {
             throw failure(what, e);
+        } finally {
+            isWaiting = false;
         }
     }
 
@@ -282,7 +297,8 @@ final class PublisherConnection implements AutoCloseable {
             abort(connection);
             return;
         }
-        // A publisher that waits to create a slot does not notice a closed socket.
+        // A publisher that waits for a lock or for other transactions does not notice a closed
+        // socket.
         Thread.startVirtualThread(() -> {
             try {
                 driver.cancelQuery();

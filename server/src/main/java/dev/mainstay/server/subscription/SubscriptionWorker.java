@@ -7,11 +7,11 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.SubscriptionSession;
 import dev.mainstay.sql.subscription.SubscriptionStore.Errors;
-import java.nio.BufferUnderflowException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +47,9 @@ final class SubscriptionWorker {
     private int failures;
 
     private String lastReported = "";
+
+    /// Whether the stored error is disproved once a copy begins, which may then take hours.
+    private boolean isErrorOutdated = true;
 
     /// See [ApplyLoop#failedBatchLsn].
     private long barrierLsn;
@@ -111,25 +114,21 @@ final class SubscriptionWorker {
     }
 
     private void run() {
-        LOG.info("the worker of {} has started", subscription);
         try (var opened =
                 new SubscriptionSession(
-                        sessions,
-                        subscription,
-                        this::disconnectForGood,
-                        notice ->
-                                LOG.atLevel(
-                                                notice.severity() == Notice.Severity.WARNING
-                                                        ? Level.WARN
-                                                        : Level.DEBUG)
-                                        .log("{}: {}", subscription, notice.body().getMessage()))) {
+                        sessions, subscription, this::disconnectForGood, this::log)) {
+            LOG.info("the worker of {} has started", subscription);
             session = opened;
             while (!stop.await(attempt(opened), TimeUnit.MILLISECONDS)) {
                 LOG.debug("the worker of {} tries again", subscription);
             }
-        } catch (SqlException | InterruptedException e) {
-            LOG.debug("the worker of {} is started again later", subscription, e);
-        } catch (RuntimeException e) {
+        } catch (SqlException e) {
+            LOG.atLevel(e.state() == SqlState.TOO_MANY_CONNECTIONS ? Level.WARN : Level.DEBUG)
+                    .log(
+                            "the worker of {} is started again later: {}",
+                            subscription,
+                            e.getMessage());
+        } catch (InterruptedException | RuntimeException | AssertionError e) {
             // The store closes under a running worker when the node stops.
             if (!isStopped()) {
                 LOG.warn("the worker of {} has failed, and is started again", subscription, e);
@@ -137,9 +136,14 @@ final class SubscriptionWorker {
         }
     }
 
+    /// Writes a trigger's warning to the journal.
+    private void log(Notice notice) {
+        LOG.atLevel(notice.severity() == Notice.Severity.WARNING ? Level.WARN : Level.DEBUG)
+                .log("{}: {}", subscription, notice.body().getMessage());
+    }
+
     /// Returns the pause before the next attempt, in milliseconds.
     private long attempt(SubscriptionSession local) throws InterruptedException {
-        ApplyLoop loop = null;
         try {
             local.start();
             long position = connect().checkSlot(local.position());
@@ -154,26 +158,41 @@ final class SubscriptionWorker {
                             + Math.max(
                                     STREAM_FACTOR * (now - begun),
                                     TimeUnit.MILLISECONDS.toNanos(retryMillis()));
-            try (var receiver =
-                    new ChangeReceiver(
-                            Objects.requireNonNull(publisher),
-                            local,
-                            sessions.setting("wal_receiver_timeout"))) {
-                loop = new ApplyLoop(subscription, local, receiver, barrierLsn);
-                receiver.start();
-                loop.run(
-                        () -> !isStopped() && (isComplete || System.nanoTime() - retryAt < 0),
-                        () -> noteWorking(local, isComplete));
-            }
-            return 0;
+            return stream(local, () -> isComplete || System.nanoTime() - retryAt < 0, isComplete);
         } catch (SqlException e) {
-            return fail(local, e, loop == null ? 0 : loop.failedBatchLsn());
-        } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-            LOG.debug("{} has received a malformed message", subscription, e);
-            return fail(local, PgOutputReader.violation(e.toString()), 0);
+            return fail(local, e);
+        } catch (RuntimeException | AssertionError e) {
+            var error = new SqlException(SqlState.INTERNAL_ERROR, "internal error: " + e);
+            if (!isStopped() && !describe(error).equals(lastReported)) {
+                LOG.error("the worker of {} failed in a way that it should not", subscription, e);
+            }
+            return fail(local, error);
         } finally {
             disconnect();
         }
+    }
+
+    /// Applies the stream for as long as `goesOn` holds, and returns the pause that follows.
+    private long stream(SubscriptionSession local, BooleanSupplier goesOn, boolean isComplete)
+            throws InterruptedException {
+        long timeout = sessions.setting("wal_receiver_timeout");
+        try (var receiver = new ChangeReceiver(Objects.requireNonNull(publisher), local, timeout)) {
+            var loop = new ApplyLoop(subscription, local, receiver, barrierLsn);
+            receiver.start();
+            try {
+                loop.run(
+                        () -> !isStopped() && goesOn.getAsBoolean(),
+                        () -> noteWorking(local, isComplete));
+            } catch (SqlException e) {
+                long failed = loop.failedBatchLsn();
+                barrierLsn = failed == 0 ? barrierLsn : failed;
+                if (failed == 0 || isTransient(e)) {
+                    throw e;
+                }
+                local.rollback();
+            }
+        }
+        return FIRST_PAUSE_MILLIS;
     }
 
     private PublisherConnection connect() {
@@ -191,11 +210,14 @@ final class SubscriptionWorker {
         boolean isComplete = true;
         for (var table : local.tablesToCopy().entrySet()) {
             var name = table.getValue();
+            if (isErrorOutdated) {
+                clearError(local);
+            }
             local.status().setCopiedTable(table.getKey());
             try {
                 new TableCopy(Objects.requireNonNull(publisher), name).run(table.getKey(), local);
                 LOG.info("{} has copied the table {}.{}", subscription, name.schema(), name.name());
-                noteWorking(local, isComplete && failures > 0);
+                failures = 0;
             } catch (SqlException e) {
                 if (isTransient(e) || isStopped()) {
                     throw e;
@@ -214,10 +236,15 @@ final class SubscriptionWorker {
     private void noteWorking(SubscriptionSession local, boolean isComplete) {
         failures = 0;
         if (isComplete) {
-            lastReported = "";
-            local.changeErrors(
-                    old -> new Errors(old.applyCount(), old.syncCount(), old.resetMicros(), "", 0));
+            clearError(local);
         }
+    }
+
+    private void clearError(SubscriptionSession local) {
+        lastReported = "";
+        isErrorOutdated = false;
+        local.changeErrors(
+                old -> new Errors(old.applyCount(), old.syncCount(), old.resetMicros(), "", 0));
     }
 
     /// Whether an error says nothing about the data: a lost connection, a conflict, a deadlock, a
@@ -225,19 +252,15 @@ final class SubscriptionWorker {
     private static boolean isTransient(SqlException error) {
         var code = error.state().code();
         return error.state() != SqlState.PROTOCOL_VIOLATION
-                && Stream.of("08", "40", "53", "57").anyMatch(code::startsWith);
+                && Stream.of("08", "40", "53", "57", "72").anyMatch(code::startsWith);
     }
 
     /// Handles the error of an attempt, and returns the pause before the next.
-    private long fail(SubscriptionSession local, SqlException error, long failedBatchLsn) {
+    private long fail(SubscriptionSession local, SqlException error) {
         disconnect();
         local.rollback();
         if (isStopped()) {
             return 0;
-        }
-        if (failedBatchLsn != 0 && !isTransient(error)) {
-            barrierLsn = failedBatchLsn;
-            return FIRST_PAUSE_MILLIS;
         }
         failures++;
         if (!isTransient(error)) {
@@ -260,13 +283,21 @@ final class SubscriptionWorker {
             SubscriptionSession local, SqlException error, int applyErrors, int syncErrors) {
         var text = describe(error);
         long now = micros();
-        local.changeErrors(old ->
-                new Errors(
-                        old.applyCount() + applyErrors,
-                        old.syncCount() + syncErrors,
-                        old.resetMicros(),
-                        text,
-                        old.isFailing() ? old.sinceMicros() : now));
+        isErrorOutdated = error.state() == SqlState.CONNECTION_FAILURE;
+        try {
+            local.changeErrors(old ->
+                    new Errors(
+                            old.applyCount() + applyErrors,
+                            old.syncCount() + syncErrors,
+                            old.resetMicros(),
+                            text,
+                            old.isFailing() ? old.sinceMicros() : now));
+        } catch (SqlException e) {
+            // A full disk must not hide the error from the journal too.
+            if (e.state() != SqlState.DISK_FULL) {
+                throw e;
+            }
+        }
         if (!text.equals(lastReported)) {
             LOG.warn("{} fails: {}", subscription, text);
             lastReported = text;

@@ -60,6 +60,7 @@ public final class SettingList {
                             + "|hot_standby_feedback"
                             + "|log_recovery_conflict_waits|.*_slots?(_.*)?|max_wal_senders"
                             + "|wal_(keep_size|receiver_.*|retrieve_.*)"
+                            + "|max_(logical_replication_workers|sync_workers_per_subscription)"
                             + "|promote_trigger_file|vacuum_defer_cleanup_age");
 
     /// The settings of the whole server that the cluster obeys. ALTER SYSTEM sets them.
