@@ -41,6 +41,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +107,11 @@ public final class LocalGroup implements AutoCloseable {
 
         /// What the disks of all members say, and from where on they count as nearly full.
         public Options freeBytes(LongSupplier free, long reserve) {
+            return freeBytesOf(_ -> free.getAsLong(), reserve);
+        }
+
+        /// Like [#freeBytes], with an answer for each member's directory.
+        public Options freeBytesOf(ToLongFunction<Path> free, long reserve) {
             disks = () -> new TestDisk(free);
             diskReserveBytes = reserve;
             return this;
@@ -113,7 +119,7 @@ public final class LocalGroup implements AutoCloseable {
     }
 
     /// A disk that has as much space as the test says.
-    private record TestDisk(LongSupplier free) implements TestHooks.Disk {
+    private record TestDisk(ToLongFunction<Path> free) implements TestHooks.Disk {
 
         @Override
         public void syncDirectory(Path directory) throws IOException {
@@ -122,7 +128,7 @@ public final class LocalGroup implements AutoCloseable {
 
         @Override
         public long freeBytes(Path directory) {
-            return free.getAsLong();
+            return free.applyAsLong(directory);
         }
     }
 

@@ -158,6 +158,7 @@ public final class GroupGateway implements Gateway {
                         dependencies.machine::store,
                         dependencies.machine.firstMicros(),
                         dependencies.isDiskFull,
+                        new FullDiskPoll(members)::isAnyFull,
                         ids,
                         this::writeQuietly);
         parts = new Parts(dependencies, leases, members, freshness, reads, catchUp, retention);

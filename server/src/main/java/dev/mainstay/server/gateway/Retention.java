@@ -61,6 +61,7 @@ final class Retention {
     private final BoundedClock clock = new BoundedClock(System::nanoTime);
     private final Supplier<Store> store;
     private final BooleanSupplier isDiskFull;
+    private final BooleanSupplier isAnyDiskFull;
     private final TxnIds ids;
     private final Consumer<Command> write;
 
@@ -76,14 +77,17 @@ final class Retention {
     private volatile long neededFloor;
 
     /// @param firstMicros when the state that this process started with had last changed
+    /// @param isAnyDiskFull like `isDiskFull`, for all members; asking it costs messages
     Retention(
             GroupGateway.RetentionLimits limits,
             Supplier<Store> store,
             long firstMicros,
             BooleanSupplier isDiskFull,
+            BooleanSupplier isAnyDiskFull,
             TxnIds ids,
             Consumer<Command> write) {
         this.isDiskFull = isDiskFull;
+        this.isAnyDiskFull = isAnyDiskFull;
         configured = limits;
         this.limits = limits;
         this.history = new SeenRevisions(micros(limits.history()) / STEPS, System::nanoTime);
@@ -130,7 +134,8 @@ final class Retention {
                 limit == 0
                         ? Long.MAX_VALUE
                         : Math.max(limit / 2, limit - store.get().historyBytes());
-        return new Gateway.DroppedRowLimits(neededFloor, isDiskFull.getAsBoolean() ? 0 : room);
+        boolean isShort = isDiskFull.getAsBoolean() || (bytes > 0 && isAnyDiskFull.getAsBoolean());
+        return new Gateway.DroppedRowLimits(neededFloor, isShort ? 0 : room);
     }
 
     private void raiseHistory(Store now, ReadView view, long nowMicros) {

@@ -8,7 +8,7 @@
 /// - Leases: [Leases], [GroupLeases], [LeaseClock], [LeaseExpiry].
 /// - Members: [Members], [GroupMembers], [MemberChange], [MemberAnnouncements], [FormatGate],
 ///   [MemberReports], [CascadingReplicas], [Downstream].
-/// - Old data: [Retention], [HistoryLimits], [SeenRevisions], [BoundedClock].
+/// - Old data: [Retention], [FullDiskPoll], [HistoryLimits], [SeenRevisions], [BoundedClock].
 /// - Wiring: [GroupListener], [Leadership], [GatewayScheduler], [PeerCalls].
 ///
 /// Threads: any thread may call, nothing blocks unless it says so, and callbacks run on the event

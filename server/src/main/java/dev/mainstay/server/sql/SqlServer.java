@@ -410,7 +410,7 @@ public final class SqlServer implements AutoCloseable {
         if (retained.isDue()) {
             var limits = gateway.limitDroppedRows(retained.bytes());
             // Dropped rows take no more of the disk than they leave free.
-            long room = Math.max(0, (TempFile.spareBytes() + retained.bytes()) / 2);
+            long room = Math.max(0, TempFile.spareBytes());
             retained.release(limits.floor(), Math.min(limits.bytes(), room));
         }
         long begun = System.nanoTime();

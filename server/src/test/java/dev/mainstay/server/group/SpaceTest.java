@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,6 +66,25 @@ class SpaceTest {
             Await.until(
                     "taken again",
                     () -> client.write(client.newPut("key", "again")) instanceof Outcome.Applied);
+        }
+    }
+
+    @Test
+    void aFollowersFullDisk_leavesNoRoomForDroppedRows() throws Exception {
+        var full = new AtomicReference<>(root.resolve("no member"));
+        try (var members =
+                ThreeMembers.started(
+                        root,
+                        LiveMember.Fittings.USUAL,
+                        options -> options.freeBytesOf(path -> path.startsWith(full.get()) ? 999 : Long.MAX_VALUE, 1_000))) {
+            var leader = members.awaitLeader();
+            assertThat(leader.gateway().limitDroppedRows(1).bytes()).isPositive();
+
+            var follower = members.running().stream().filter(m -> m != leader).findFirst().orElseThrow();
+            full.set(members.node(follower).directory());
+
+            Await.until("no room", () -> leader.gateway().limitDroppedRows(1).bytes() == 0);
+            assertThat(leader.gateway().isDiskFull()).isFalse();
         }
     }
 
