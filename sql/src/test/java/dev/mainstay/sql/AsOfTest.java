@@ -234,6 +234,49 @@ class AsOfTest {
                 .isEqualTo("{heir=arwdDxt/heir,late=r/heir}");
     }
 
+    @Test
+    void accessThatWasTakenAwayWithoutRevoke_doesNotReturn() {
+        createRows();
+        run("create role app; create schema hidden; create table moved (a int)");
+        run("create view inside as select k from t; create view outside as table inside");
+        run("create function shows(int) returns bool return true");
+        run("create view filtered as select k from t where shows(k); create view same as table t");
+        run("grant select on moved, outside, filtered, same to app");
+        run(
+                "create function n() returns bigint security definer as 'select count(*) from"
+                        + " inside' language sql");
+        var point = now();
+        run("alter table moved set schema hidden");
+        run("create or replace view inside as select k from t where k = 1");
+        run("create or replace function shows(int) returns bool return $1 = 1");
+
+        assertThat(as("app", "select from moved for system_time as of " + point))
+                .startsWith("! 42501");
+        assertThat(as("app", "select set_config('ha.as_of', " + point + ", true), n()"))
+                .startsWith("! 42501");
+        run("set ha.as_of = " + point);
+        for (var sql : List.of("table moved", "table outside", "table filtered", "select n()")) {
+            assertThat(as("app", sql)).as(sql).startsWith("! 42501");
+        }
+        assertThat(as("app", "select count(*) from same")).isEqualTo("3");
+        run("reset ha.as_of; grant usage on schema hidden to app");
+        assertThat(as("app", "select count(*) from moved for system_time as of " + point))
+                .isEqualTo("0");
+    }
+
+    @Test
+    void noObjectOfThePast_belongsToADroppedRole() {
+        run("create role gone superuser; set role gone");
+        run("create publication p; create extension pgcrypto; reset role");
+        var point = now();
+        run("drop owned by gone; drop role gone");
+        run("set ha.as_of = " + point);
+
+        assertThat(ask("select pubowner::regrole from pg_publication")).isEqualTo("postgres");
+        assertThat(ask("select extowner::regrole from pg_extension where extname = 'pgcrypto'"))
+                .isEqualTo("postgres");
+    }
+
     private String as(String role, String sql) {
         run("set role " + role);
         var answer = ask(sql);

@@ -82,7 +82,13 @@ class RetentionTest {
         var kept = new GroupGateway.RetentionLimits(DAY, historyBytes, DAY, 1_000_000);
         var retention =
                 new Retention(
-                        kept, () -> store, NOW_MICROS, () -> isDiskFull, () -> false, IDS, RetentionTest::apply);
+                        kept,
+                        () -> store,
+                        NOW_MICROS,
+                        () -> isDiskFull,
+                        () -> false,
+                        IDS,
+                        RetentionTest::apply);
         return retention.limitDroppedRows(0).bytes();
     }
 
@@ -91,7 +97,13 @@ class RetentionTest {
         var kept = new GroupGateway.RetentionLimits(DAY, historyBytes, DAY, 1_000_000);
         var retention =
                 new Retention(
-                        kept, () -> store, NOW_MICROS, () -> false, () -> false, IDS, RetentionTest::apply);
+                        kept,
+                        () -> store,
+                        NOW_MICROS,
+                        () -> false,
+                        () -> false,
+                        IDS,
+                        RetentionTest::apply);
         var raised = new ArrayList<Long>();
         while (true) {
             long before = floor();
@@ -117,7 +129,13 @@ class RetentionTest {
             var kept = new GroupGateway.RetentionLimits(Duration.ZERO, 0, DAY, 1_000_000);
             var retention =
                     new Retention(
-                            kept, () -> small, NOW_MICROS, () -> false, () -> false, IDS, c -> apply(small, c));
+                            kept,
+                            () -> small,
+                            NOW_MICROS,
+                            () -> false,
+                            () -> false,
+                            IDS,
+                            c -> apply(small, c));
             for (int i = 0; i < 5; i++) {
                 write(small, new Write.Put(slot, ByteBuffer.allocate(8).putLong(3).array()));
             }

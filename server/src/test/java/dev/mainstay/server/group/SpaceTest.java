@@ -76,11 +76,15 @@ class SpaceTest {
                 ThreeMembers.started(
                         root,
                         LiveMember.Fittings.USUAL,
-                        options -> options.freeBytesOf(path -> path.startsWith(full.get()) ? 999 : Long.MAX_VALUE, 1_000))) {
+                        options ->
+                                options.freeBytesOf(
+                                        path -> path.startsWith(full.get()) ? 999 : Long.MAX_VALUE,
+                                        1_000))) {
             var leader = members.awaitLeader();
             assertThat(leader.gateway().limitDroppedRows(1).bytes()).isPositive();
 
-            var follower = members.running().stream().filter(m -> m != leader).findFirst().orElseThrow();
+            var follower =
+                    members.running().stream().filter(m -> m != leader).findFirst().orElseThrow();
             full.set(members.node(follower).directory());
 
             Await.until("no room", () -> leader.gateway().limitDroppedRows(1).bytes() == 0);

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.PastCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.SqlException;
@@ -69,6 +70,7 @@ public final class AccessControl {
         for (var access : accesses) {
             var past = access.past();
             if (past != null) {
+                checkMoved(past.catalog(), user, past.descriptor());
                 new AccessControl(past.catalog(), role).check(past.descriptor(), access);
                 continue;
             }
@@ -79,6 +81,7 @@ public final class AccessControl {
             var view = access.asOwnerOf() == 0 ? null : catalog.relation(access.asOwnerOf());
             if (view == null) {
 
+                checkMoved(catalog, user, relation);
                 own.check(relation, access);
                 continue;
             }
@@ -86,6 +89,14 @@ public final class AccessControl {
             if (owner != null && !owner.isSuperuser()) {
                 new AccessControl(catalog, owner).check(relation, access);
             }
+        }
+    }
+
+    /// A reader of the past names a relation by its old schema, but needs today's schema too.
+    private static void checkMoved(CatalogView catalog, int user, Relation relation) {
+        var schema = PastCatalog.movedTo(catalog, relation.oid());
+        if (schema != null && !mayUse(PastCatalog.present(catalog), user, schema)) {
+            throw denied("schema", schema.name());
         }
     }
 
@@ -138,10 +149,25 @@ public final class AccessControl {
         }
         if (!new RolePrivileges(catalog, role)
                 .has(RolePrivileges.routine(routine), AclPrivilege.EXECUTE, false)) {
-            throw denied(
-                    routine.kind() == RoutineKind.PROCEDURE ? "procedure" : "function",
-                    routine.name());
+            throw denied(routine);
         }
+    }
+
+    /// Checks that the role may run a SECURITY DEFINER routine in the past, which only its owner
+    /// may. The routine would lend its owner's access to dropped tables and old views, and would
+    /// accept old passwords.
+    public static void checkExecuteInPast(CatalogView catalog, int user, Routine routine) {
+        var role = unlessSuperuser(catalog, user);
+        if (role != null && !new RolePrivileges(catalog, role).hasPrivilegesOf(routine.owner())) {
+            throw denied(routine)
+                    .withDetail(
+                            "Under ha.as_of, only its owner may call a SECURITY DEFINER routine.");
+        }
+    }
+
+    private static SqlException denied(Routine routine) {
+        return denied(
+                routine.kind() == RoutineKind.PROCEDURE ? "procedure" : "function", routine.name());
     }
 
     /// Returns whether the role has USAGE on a schema.

@@ -9,19 +9,22 @@ import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the catalog for a reader of the past: the objects of that time, with today's roles,
 /// owners and privileges.
 ///
 /// Nobody can revoke a privilege on an object that no longer exists. So only its last owner may use
-/// a dropped relation, or an old version of a view or a SECURITY DEFINER function. `pg_catalog`
-/// still shows the grants that such an object had, so that a dump brings them back.
+/// a dropped relation, or a view that was defined differently. `pg_catalog` still shows the grants
+/// that such an object had, so that a dump brings them back.
 public final class PastCatalog {
 
     private final CatalogSnapshot then;
@@ -33,6 +36,9 @@ public final class PastCatalog {
 
     /// The grants that privilege checks use instead of the shown ones.
     private final Map<Key, @Nullable CatalogObject> enforced = new HashMap<>();
+
+    /// The views and functions that are defined differently today, or use one that is.
+    private final Set<Integer> redefined = new HashSet<>();
 
     private PastCatalog(CatalogSnapshot then, CatalogSnapshot today, ReadView view) {
         this.then = then;
@@ -63,6 +69,24 @@ public final class PastCatalog {
                         database, CatalogKeys.name(CatalogPrefix.RELATION, namespace, name));
         long deletion = view.history().deletionOf(key);
         return deletion > view.historyFloor() ? deletion - 1 : 0;
+    }
+
+    /// Returns the schema to which a relation of a past catalog has been moved since, or null.
+    public static @Nullable Namespace movedTo(CatalogView catalog, int relation) {
+        if (catalog.pastRevision() == 0) {
+            return null;
+        }
+        var today = ((CatalogSnapshot) catalog).present();
+        var old = catalog.relation(relation);
+        var now = today.relation(relation);
+        return old == null || now == null || old.namespace() == now.namespace()
+                ? null
+                : today.namespace(now.namespace());
+    }
+
+    /// Returns the catalog whose roles and rights a past catalog has.
+    public static CatalogView present(CatalogView catalog) {
+        return ((CatalogSnapshot) catalog).present();
     }
 
     private CatalogSnapshot build() {
@@ -101,39 +125,68 @@ public final class PastCatalog {
             case Namespace schema ->
                     new Namespace(schema.oid(), schema.name(), todaysOwner(schema));
             case UserType type -> withOwner(type, todaysOwner(type));
-            case Routine routine -> merge(routine, todaysOwner(routine));
-            case null, default -> old;
+            case Routine routine -> merge(routine, now instanceof Routine kept ? kept : null);
+            case Publication publication ->
+                    publication.with(publication.name(), todaysOwner(publication));
+            case Extension e ->
+                    new Extension(e.oid(), e.name(), e.namespace(), todaysOwner(e), e.version());
+            // Without a default, a new kind of object must say here whether it names a role.
+            case Comment _, PublicationMember _, TableStatistics _ -> old;
+            case null -> null;
+            case Grants _, DefaultGrants _ -> throw new AssertionError(old);
+            case CatalogView.Role _,
+                    RoleMembership _,
+                    RoleSettings _,
+                    PgDatabase _,
+                    Subscription _ ->
+                    now;
         };
     }
 
-    /// An older definition of a view may show what today's grants were never meant for.
     private Relation merge(Relation old, @Nullable Relation now) {
-        boolean isRedefined =
-                now != null
-                        && old.kind() == RelationKind.VIEW
-                        && !(Objects.equals(old.definition(), now.definition())
-                                && old.options().equals(now.options()));
-        for (int column = 0;
-                (now == null || isRedefined) && column <= old.columns().size();
-                column++) {
-            enforced.put(
-                    new Grants(BuiltInObjects.CLASS_RELATION, old.oid(), column, List.of()).key(),
-                    null);
+        if (now == null) {
+            keepForOwner(old);
+        } else if (old.kind() == RelationKind.VIEW
+                && !(Objects.equals(old.definition(), now.definition())
+                        && old.options().equals(now.options()))) {
+            keepForOwner(old);
+            noteRedefined(old.oid());
         }
         return withOwner(old, todaysOwner(old));
     }
 
-    private Routine merge(Routine old, int owner) {
-        if (old.isSecurityDefiner()) {
-            var own =
-                    new Grants(
-                            BuiltInObjects.CLASS_PROCEDURE,
-                            old.oid(),
-                            0,
-                            List.of(new Grants.Grant(owner, owner, "X", "")));
-            enforced.put(own.key(), own);
+    private Routine merge(Routine old, @Nullable Routine now) {
+        if (now != null
+                && !(old.source().equals(now.source()) && old.settings().equals(now.settings()))) {
+            noteRedefined(old.oid());
         }
-        return withOwner(old, owner);
+        return withOwner(old, todaysOwner(old));
+    }
+
+    /// An older definition may show what today's grants were never meant for. So may each view that
+    /// is built on it, directly or through other views and functions.
+    private void noteRedefined(int oid) {
+        var open = new ArrayDeque<>(List.of(oid));
+        while (!open.isEmpty()) {
+            Interrupts.check();
+            int used = open.remove();
+            for (var user : redefined.add(used) ? then.mentioning(used) : List.of()) {
+                if (user instanceof Relation outer && outer.kind() == RelationKind.VIEW) {
+                    keepForOwner(outer);
+                    open.add(outer.oid());
+                } else if (user instanceof Routine routine) {
+                    open.add(routine.oid());
+                }
+            }
+        }
+    }
+
+    private void keepForOwner(Relation relation) {
+        for (int column = 0; column <= relation.columns().size(); column++) {
+            var grants =
+                    new Grants(BuiltInObjects.CLASS_RELATION, relation.oid(), column, List.of());
+            enforced.put(grants.key(), null);
+        }
     }
 
     private static @Nullable CatalogObject objectOf(Grants grants, CatalogView catalog) {
@@ -183,6 +236,8 @@ public final class PastCatalog {
             case Namespace schema -> schema.owner();
             case UserType type -> type.owner();
             case Routine routine -> routine.owner();
+            case Publication publication -> publication.owner();
+            case Extension extension -> extension.owner();
             default -> throw new AssertionError(object);
         };
     }

@@ -37,6 +37,11 @@ final class RoutineSessionState implements CallEnvironment {
         var outer = context.enter(routine.volatility() != Volatility.VOLATILE);
         try {
             if (routine.isSecurityDefiner()) {
+                // A cursor or set_config() lets the statement and the setting differ.
+                if (context.asOf.isSet() || context.view().pastRevision() != 0) {
+                    AccessControl.checkExecuteInPast(
+                            context.view(), context.state.currentRole(), routine);
+                }
                 return asOwner(routine, code);
             }
             return routine.settings().isEmpty() ? code.run() : withSettings(routine, code);

@@ -41,6 +41,11 @@ final class SessionAsOf {
         return !point.isEmpty();
     }
 
+    /// Returns whether the statements that begin from now on read the past.
+    boolean isSet() {
+        return !context.settings.get(AsOfSetting.NAME).isEmpty();
+    }
+
     /// Returns the catalog of the current statement.
     CatalogSnapshot apply(Transaction transaction, CatalogSnapshot present) {
         if (!isPast()) {
@@ -75,7 +80,7 @@ final class SessionAsOf {
 
     /// Throws 25006 while the setting is in effect, also for what a read-only transaction may do.
     void checkPresent(String tag) {
-        if (!context.settings.get(AsOfSetting.NAME).isEmpty()) {
+        if (isSet()) {
             throw AsOfSetting.readOnly(tag);
         }
     }
