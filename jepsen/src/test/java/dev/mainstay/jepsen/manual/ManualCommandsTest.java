@@ -24,6 +24,7 @@ class ManualCommandsTest {
     /// Pages whose commands for the local cluster start further nodes, which takes long.
     private static final List<String> SLOW =
             List.of(
+                    "docs/move-in.md",
                     "docs/backup.md",
                     "docs/capture-changes.md",
                     "docs/point-in-time-recovery.md",

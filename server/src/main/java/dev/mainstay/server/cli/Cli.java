@@ -1,9 +1,11 @@
 package dev.mainstay.server.cli;
 
 import dev.mainstay.server.config.BadConfig;
+import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -62,6 +64,7 @@ public final class Cli {
                         .addSubcommand(new ArchiveCommand())
                         .addSubcommand(new RestoreCommand(starter))
                         .addSubcommand(new RecoverCommand(starter))
+                        .addSubcommand(new MoveInCommand())
                         .addSubcommand(new SettingsCommand())
                         .addSubcommand(new WarmupCommand(starter));
         return commands.setExecutionExceptionHandler(Cli::explain)
@@ -74,6 +77,13 @@ public final class Cli {
             description = "Prints a completion script for bash and zsh.")
     void completion() {
         print(AutoComplete.bash("mainstay", commands(new NoNodes())));
+    }
+
+    /// Returns the terminal at which the user can be asked, or null in a script.
+    @SuppressWarnings("SystemConsoleNull") // It is null again since JDK 25.
+    static @Nullable Console terminal() {
+        var console = System.console();
+        return console != null && console.isTerminal() ? console : null;
     }
 
     static void print(String line) {

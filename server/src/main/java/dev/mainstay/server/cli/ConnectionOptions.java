@@ -19,7 +19,6 @@ import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -145,9 +144,8 @@ final class ConnectionOptions {
     }
 
     private static String asked(String name) throws CommandFailure {
-        var console = Objects.requireNonNull(System.console());
-        var password =
-                console.isTerminal() ? console.readPassword("Password for %s: ", name) : null;
+        var console = Cli.terminal();
+        var password = console != null ? console.readPassword("Password for %s: ", name) : null;
         if (password == null) {
             throw new CommandFailure("--user needs NAME:PASSWORD where nobody can be asked");
         }

@@ -3,7 +3,7 @@
 ///
 /// - One node: [ServerCommand], [OwnCertificates], [DirectoryLock], [PortCheck], [JoinFiles].
 /// - Operating a cluster: [StatusCommand], [BackupCommand], [RestoreCommand], [RecoverCommand],
-///   [TokenCommand], [CertificateCommand], [SettingsCommand].
+///   [TokenCommand], [CertificateCommand], [SettingsCommand], [MoveInCommand].
 /// - Reading an archive: [ArchiveCommand], [ArchiveOptions], [ProgressBar].
 /// - Talking to a node: [RemoteAdmin], [ConnectionOptions], [NodeReport].
 /// - Local clusters: [ClusterCommand], [LocalCluster], [ClusterFolder], [ClusterNode],

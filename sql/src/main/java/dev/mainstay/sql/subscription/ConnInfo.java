@@ -106,6 +106,10 @@ public final class ConnInfo {
         return FREE.contains(name) || CHOICES.containsKey(name) || REFUSED.contains(name);
     }
 
+    public Map<String, String> options() {
+        return Map.copyOf(options);
+    }
+
     /// Returns an option's value, or null if it is missing or empty.
     public @Nullable String get(String name) {
         return options.get(name);

@@ -1,0 +1,147 @@
+package dev.mainstay.server.movein;
+
+import static dev.mainstay.server.movein.Replication.seconds;
+import static dev.mainstay.server.movein.SqlConnection.literal;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Moves the writes from the source to the target. Nothing whose time grows with the data runs
+/// while the writes pause: the tables are compared afterwards, on snapshots from the pause.
+final class CutOver {
+    /// The pause begins only when the target catches up this quickly.
+    private static final Duration LAG_MAX = Duration.ofSeconds(2);
+
+    private static final String NOT_BEGUN =
+            "the cut-over was not made. Remove the cause; or add --abort, and begin again:";
+
+    private final SqlConnection source;
+    private final SqlConnection target;
+    private final Replication replication;
+    private final MoveIn.Options options;
+    private final Consumer<String> out;
+
+    CutOver(
+            SqlConnection source,
+            SqlConnection target,
+            Replication replication,
+            MoveIn.Options options,
+            Consumer<String> out) {
+        this.source = source;
+        this.target = target;
+        this.replication = replication;
+        this.options = options;
+        this.out = out;
+    }
+
+    /// Returns the names of the tables that differ.
+    List<String> run(MoveState state) {
+        var tables = SourceTable.all(source, options.leftOut());
+        var schema = options.withoutLeftOut(SchemaDump.read(source));
+        if (!SchemaDump.digest(schema).equals(state.schemaDigest())) {
+            throw schemaChanged();
+        }
+        checkRows(tables);
+        refreshViews(schema);
+        var sequences = new SequenceCopy(source, target);
+        sequences.run();
+        while (replication.catchUp().compareTo(LAG_MAX) > 0) {
+            out.accept("The cut-over waits for a lag of less than " + seconds(LAG_MAX) + ".");
+        }
+        try (var pause = new WritePause(source, out);
+                var snapshot = new SqlConnection(target.address())) {
+            snapshot.execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+            List.of(source, target, snapshot).forEach(one -> one.limitWaits(options.pauseMax()));
+            out.accept("Stopping the writes on the source.");
+            long start = System.nanoTime();
+            pause.begin(tables, options.pauseMax());
+            drain(tables, start + options.pauseMax().toNanos());
+            sequences.run();
+            snapshot.execute("SELECT count(*) FROM pg_database");
+            pause.makePermanent();
+            openTarget(state);
+            out.accept(
+                    "Set %d sequences. Writes paused for %s. Connect the application to %s now."
+                            .formatted(
+                                    sequences.count(),
+                                    seconds(Duration.ofNanos(System.nanoTime() - start)),
+                                    target.address()));
+            List.of(source, target, snapshot).forEach(one -> one.limitWaits(Duration.ZERO));
+            return compare(tables, pause.snapshot(), snapshot);
+        }
+    }
+
+    /// Waits until the target has every row that the source has.
+    private void drain(List<SourceTable> tables, long deadline) {
+        if (!replication.catchUpBy(deadline)) {
+            throw new MoveInFailure(
+                    "the target has not caught up within %s: run the command again"
+                            .formatted(seconds(options.pauseMax())));
+        }
+        if (!SourceTable.all(source, options.leftOut()).equals(tables)) {
+            throw schemaChanged();
+        }
+        checkRows(tables);
+    }
+
+    private void checkRows(List<SourceTable> tables) {
+        var findings = new Findings();
+        new SourceChecks(source, findings).checkRows(tables);
+        findings.requireNoErrors(NOT_BEGUN);
+    }
+
+    private static MoveInFailure schemaChanged() {
+        return new MoveInFailure(
+                NOT_BEGUN
+                        + "\n"
+                        + "the source's schema, or --leave-out, has changed since the move"
+                        + " began");
+    }
+
+    /// Refreshes the materialized views that have rows on the source, each after those it reads.
+    private void refreshViews(List<SchemaStep> schema) {
+        var populated =
+                source.rows(
+                        "SELECT nspname || '.' || relname, format('%I.%I', nspname, relname) "
+                                + SourceTable.FROM_RELATIONS
+                                + "AND relkind = 'm' AND relispopulated");
+        for (var step : schema) {
+            for (var view : populated) {
+                if (step.kind().equals("MATERIALIZED VIEW")
+                        && step.name().equals(view.get(0))
+                        && target.isTrue(
+                                "SELECT to_regclass(" + literal(view.get(1)) + ") IS NOT NULL")) {
+                    out.accept("Refreshing " + step + ".");
+                    target.execute(
+                            "SET LOCAL search_path TO DEFAULT; REFRESH MATERIALIZED VIEW "
+                                    + view.get(1));
+                }
+            }
+        }
+    }
+
+    private List<String> compare(
+            List<SourceTable> tables, SqlConnection onSource, SqlConnection onTarget) {
+        try {
+            return Checksums.compare(tables, onSource, onTarget, out);
+        } catch (MoveInFailure e) {
+            throw new MoveInFailure(
+                    e.getMessage()
+                            + "\n"
+                            + "The target takes the writes, but not all tables were compared. Run"
+                            + " the command again to drop the slot.");
+        }
+    }
+
+    private void openTarget(MoveState state) {
+        try {
+            state.switched().write(target);
+        } catch (MoveInFailure e) {
+            throw new MoveInFailure(
+                    e.getMessage()
+                            + "\nThe target may or may not take writes, so the source stays"
+                            + " read-only. Run the command again.");
+        }
+    }
+}

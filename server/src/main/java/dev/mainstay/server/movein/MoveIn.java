@@ -1,0 +1,266 @@
+package dev.mainstay.server.movein;
+
+import static dev.mainstay.server.movein.SqlConnection.identifier;
+import static dev.mainstay.server.movein.SqlConnection.literal;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Checks, makes or aborts the move of one database. Each step first asks the servers what an
+/// earlier run has done. Failures are [MoveInFailure]s. One thread uses an instance.
+public final class MoveIn implements AutoCloseable {
+    private static final int OLDEST_VERSION = 150_000;
+
+    /// The advisory lock on the source that keeps a second command away.
+    private static final long LOCK = 0x6d6f76652d696eL;
+
+    /// @param leftOut the names of objects that are not moved, as the report shows them
+    /// @param pauseMax when the cut-over gives up, and the source takes writes again
+    public record Options(Set<String> leftOut, Duration pauseMax) {
+        List<SchemaStep> withoutLeftOut(List<SchemaStep> steps) {
+            return steps.stream().filter(step -> !leftOut.contains(step.name())).toList();
+        }
+    }
+
+    private final SqlConnection source;
+    private final SqlConnection target;
+
+    /// A session in another database of the target, for use while the target's may not exist.
+    private final SqlConnection cluster;
+
+    private final Options options;
+    private final Consumer<String> out;
+
+    public MoveIn(
+            ServerAddress source, ServerAddress target, Options options, Consumer<String> out) {
+        this.source = new SqlConnection(source);
+        this.target = new SqlConnection(target);
+        this.cluster = new SqlConnection(target.inDatabase("postgres"));
+        this.options = options;
+        this.out = out;
+    }
+
+    /// Reports what stands in the way of a move, and leaves both sides as they were.
+    public void check() {
+        checkServers();
+        if (state() != null) {
+            throw new MoveInFailure("the move has begun already: go on without --check");
+        }
+        check(replication());
+    }
+
+    /// Begins or continues the move, and makes the cut-over if `isCutOverWanted` says so.
+    public void run(BooleanSupplier isCutOverWanted) {
+        checkServers();
+        lock();
+        var replication = replication();
+        var state = state();
+        if (state == null) {
+            check(replication);
+            state = copySchema();
+        } else if (state.isSwitched()) {
+            cleanUp(replication);
+            throw new MoveInFailure(
+                    "an earlier run made the cut-over, and ended before it had compared all tables."
+                            + " The target takes the writes, and the move is cleaned up now");
+        } else if (WritePause.isReadOnly(source)) {
+            WritePause.resume(source, out);
+        }
+        replication.start(SourceTable.all(source, options.leftOut()));
+        replication.awaitCopy();
+        out.accept(
+                "The target has caught up, in " + Replication.seconds(replication.catchUp()) + ".");
+        if (!isCutOverWanted.getAsBoolean()) {
+            out.accept(
+                    "The target keeps following. Run the command again with --cut-over or"
+                            + " --abort.");
+            return;
+        }
+        // The sessions may have been idle for days at the prompt.
+        reconnect();
+        var differing = new CutOver(source, target, replication, options, out).run(state);
+        cleanUp(replication);
+        if (!differing.isEmpty()) {
+            throw new MoveInFailure(
+                    "the target takes the writes, but these tables differed at the cut-over: %s.%nThe source still has their rows."
+                            .formatted(String.join(", ", differing)));
+        }
+        out.accept("The move is complete. All checksums agree, and the source stays read-only.");
+    }
+
+    /// Removes the move from both sides, or from the source alone if the target is unreachable.
+    public void abort() {
+        lock();
+        var replication = replication();
+        MoveState state = null;
+        try {
+            checkServers();
+            state = state();
+        } catch (MoveInFailure e) {
+            if (!e.isTransient()) {
+                throw e;
+            }
+            out.accept("Only the source is cleaned up. " + e.getMessage());
+        }
+        if (state != null) {
+            if (state.isSwitched()) {
+                throw new MoveInFailure("the cut-over is made: run the command without --abort");
+            }
+            if (WritePause.isReadOnly(source)) {
+                WritePause.resume(source, out);
+            }
+            replication.stopTarget();
+            MoveState.remove(target);
+            out.accept(
+                    "The copy stays in " + target.address() + ". Drop it before you begin again.");
+        }
+        replication.cleanSource();
+        out.accept("The source has no slot and no publication of the move.");
+        if (WritePause.isReadOnly(source)) {
+            out.accept("The source is read-only, and stays so: the target may have taken writes.");
+        }
+    }
+
+    private Replication replication() {
+        return new Replication(source, target, out);
+    }
+
+    private void checkServers() {
+        var isMainstay = "SELECT count(*) > 0 FROM pg_extension WHERE extname = 'mainstay'";
+        if (source.isTrue(isMainstay)
+                || Integer.parseInt(source.value("SHOW server_version_num")) < OLDEST_VERSION) {
+            throw new MoveInFailure(
+                    source.address() + " must be a PostgreSQL of version 15 or newer");
+        }
+        if (!cluster.isTrue(isMainstay)) {
+            throw new MoveInFailure(target.address() + " is not a Mainstay: name one with --to");
+        }
+        if (!cluster.value("SHOW is_superuser").equals("on")) {
+            throw new MoveInFailure(target.address() + ": log in as a superuser");
+        }
+    }
+
+    private void lock() {
+        if (!source.isTrue("SELECT pg_try_advisory_lock(" + LOCK + ")")) {
+            throw new MoveInFailure("another mainstay move-in is running for " + source.address());
+        }
+    }
+
+    private void reconnect() {
+        try {
+            source.execute("SELECT 1");
+        } catch (MoveInFailure _) {
+            source.close();
+        }
+        target.close();
+        lock();
+    }
+
+    private boolean hasDatabase() {
+        return cluster.isTrue(
+                "SELECT true FROM pg_database WHERE datname = "
+                        + literal(target.address().database()));
+    }
+
+    private @Nullable MoveState state() {
+        var state = hasDatabase() ? MoveState.read(target) : null;
+        if (state != null && !state.source().equals(MoveState.identify(source))) {
+            throw new MoveInFailure(
+                    target.address() + " is the target of a move from another source");
+        }
+        return state;
+    }
+
+    private void check(Replication replication) {
+        var findings = new Findings();
+        if (replication.isPublished()) {
+            findings.error(
+                    "source", "has the publications of another move: add --abort to drop them");
+        }
+        new SourceChecks(source, findings).checkAll(SourceTable.all(source, options.leftOut()));
+        if (!hasDatabase()) {
+            tryInScratchDatabase(findings);
+        } else if (target.isTrue("SELECT count(*) > 0 " + SourceTable.FROM_RELATIONS)) {
+            findings.error(
+                    target.address().toString(), "has tables: drop it, or name another with --to");
+            tryInScratchDatabase(findings);
+        } else {
+            load(target, SchemaDump.read(source), findings);
+            target.execute("ROLLBACK");
+        }
+        findings.print(out);
+        if (findings.errors() > 0) {
+            throw new MoveInFailure(
+                    "the move cannot begin, and nothing was changed. Mend each error, or name its"
+                            + " object with --leave-out");
+        }
+        out.accept("Nothing stands in the way of the move.");
+    }
+
+    private void tryInScratchDatabase(Findings findings) {
+        var schema = SchemaDump.read(source);
+        var name = "move_in_check_" + UUID.randomUUID().toString().substring(0, 8);
+        createDatabase(name);
+        try (var scratch = new SqlConnection(target.address().inDatabase(name))) {
+            load(scratch, schema, findings);
+        } finally {
+            cluster.execute("DROP DATABASE " + name + " (FORCE)");
+        }
+    }
+
+    private void createDatabase(String name) {
+        cluster.execute("CREATE DATABASE " + identifier(name) + " TEMPLATE template0");
+    }
+
+    /// Creates the roles and the schema in a transaction that the caller must end.
+    private void load(SqlConnection into, List<SchemaStep> schema, Findings findings) {
+        var steps = new ArrayList<>(RoleSteps.read(source, into, findings));
+        steps.addAll(schema);
+        for (var name : options.leftOut()) {
+            if (schema.stream().noneMatch(step -> step.name().equals(name))) {
+                findings.error("--leave-out " + name, "the source's schema has no such object");
+            }
+        }
+        into.execute("BEGIN");
+        new SchemaLoad(into, findings).run(steps, options.leftOut());
+    }
+
+    private MoveState copySchema() {
+        var schema = SchemaDump.read(source);
+        if (!hasDatabase()) {
+            createDatabase(target.address().database());
+        }
+        var findings = new Findings();
+        load(target, schema, findings);
+        findings.requireNoErrors("the source has changed since the check:");
+        var state =
+                new MoveState(
+                        false,
+                        MoveState.identify(source),
+                        SchemaDump.digest(options.withoutLeftOut(schema)));
+        state.write(target);
+        target.execute("COMMIT");
+        out.accept("Copied the roles and the schema to " + target.address() + ".");
+        return state;
+    }
+
+    /// Removes the move after the cut-over. The state goes last, so that a later run can finish.
+    private void cleanUp(Replication replication) {
+        replication.stopTarget();
+        replication.cleanSource();
+        MoveState.remove(target);
+    }
+
+    @Override
+    public void close() {
+        source.close();
+        target.close();
+        cluster.close();
+    }
+}

@@ -1,0 +1,256 @@
+package dev.mainstay.server.movein;
+
+import static dev.mainstay.server.movein.SqlConnection.literal;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// The publications, the slot and the subscription of a move, and the waiting for them.
+///
+/// Tables without a replica identity have a publication of their own, for inserts only. In a
+/// publication of updates and deletes, the source would refuse these statements to its clients.
+final class Replication {
+    private static final String NAME = "mainstay_move_in";
+    private static final String INSERTS = NAME + "_inserts";
+    private static final String OUR_SLOT = " FROM pg_replication_slots WHERE slot_name = ";
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration FAST_POLL = Duration.ofMillis(5);
+    private static final Duration PROGRESS_EVERY = Duration.ofSeconds(2);
+
+    /// An error that lasts this long is not explained by a restart or a failover.
+    private static final Duration ERROR_LASTS_MAX = Duration.ofMinutes(1);
+
+    private final SqlConnection source;
+    private final SqlConnection target;
+    private final Consumer<String> out;
+
+    /// Slots have one namespace for all databases of the source.
+    private final String slot;
+
+    Replication(SqlConnection source, SqlConnection target, Consumer<String> out) {
+        this.source = source;
+        this.target = target;
+        this.out = out;
+        slot =
+                NAME
+                        + "_"
+                        + source.value(
+                                "SELECT oid FROM pg_database WHERE datname = current_database()");
+    }
+
+    /// Returns whether an object of the source's schema is one that the move has created.
+    static boolean owns(SchemaStep step) {
+        return step.kind().startsWith("PUBLICATION")
+                && step.sql().matches("(?s)\\w+ PUBLICATION (" + NAME + "|" + INSERTS + ") .*");
+    }
+
+    boolean isPublished() {
+        return source.isTrue("SELECT true FROM pg_publication WHERE pubname = " + literal(NAME));
+    }
+
+    private boolean isSubscribed() {
+        return !subscriptionOid().isEmpty();
+    }
+
+    private String subscriptionOid() {
+        return target.value(
+                "SELECT s.oid FROM pg_subscription s JOIN pg_database d ON d.oid = subdbid"
+                        + " WHERE datname = current_database() AND subname = "
+                        + literal(NAME));
+    }
+
+    /// Creates whatever an earlier run has not created.
+    void start(List<SourceTable> tables) {
+        if (isSubscribed()) {
+            return;
+        }
+        if (!isPublished()) {
+            source.execute(
+                    "CREATE PUBLICATION %s%s; CREATE PUBLICATION %s%s WITH (publish = 'insert, truncate')"
+                            .formatted(
+                                    NAME,
+                                    list(tables, SourceTable::hasIdentity),
+                                    INSERTS,
+                                    list(tables, table -> !table.hasIdentity())));
+        }
+        dropSlot();
+        out.accept("Subscribing. This waits for the transactions that are open on the source.");
+        target.execute(
+                "CREATE SUBSCRIPTION %s CONNECTION %s PUBLICATION %s, %s WITH (slot_name = %s)"
+                        .formatted(
+                                NAME,
+                                literal(source.address().withPassword()),
+                                NAME,
+                                INSERTS,
+                                literal(slot)));
+    }
+
+    private static String list(List<SourceTable> tables, Predicate<SourceTable> test) {
+        var names =
+                tables.stream()
+                        .filter(table -> table.isLogged() && test.test(table))
+                        .map(table -> "ONLY " + table.sql())
+                        .collect(Collectors.joining(", "));
+        return names.isEmpty() ? "" : " FOR TABLE " + names;
+    }
+
+    /// Shows the progress until all tables are copied.
+    void awaitCopy() {
+        var tables = " FROM pg_subscription_rel WHERE srsubid = " + subscriptionOid();
+        var counts = "SELECT count(*) FILTER (WHERE srsubstate IN ('s', 'r')), count(*)" + tables;
+        await(
+                () ->
+                        target.isTrue(
+                                "SELECT count(*) = 0"
+                                        + tables
+                                        + " AND srsubstate NOT IN ('s', 'r')"),
+                () -> {
+                    var row = target.rows(counts).getFirst();
+                    out.accept(
+                            "Copied %s of %s tables%s."
+                                    .formatted(row.get(0), row.get(1), copying()));
+                });
+        out.accept("Copied all " + target.value("SELECT count(*)" + tables) + " tables.");
+    }
+
+    private String copying() {
+        return String.join(
+                "",
+                target.column(
+                        "SELECT format('; %s rows of %s', tuples_processed, relid::regclass)"
+                                + " FROM pg_stat_progress_copy WHERE datname = current_database()"
+                                + " AND command = 'COPY FROM'"));
+    }
+
+    /// Shows the lag until the target has everything that the source has committed by now.
+    ///
+    /// @return how long that took
+    Duration catchUp() {
+        long start = System.nanoTime();
+        var lsn = mark();
+        await(() -> hasApplied(lsn), () -> out.accept("Lag: " + lag() + " of the source's WAL."));
+        return Duration.ofNanos(System.nanoTime() - start);
+    }
+
+    /// Like [#catchUp()], but silent and as prompt as possible. Returns false if the deadline, of
+    /// `System.nanoTime`, has passed.
+    boolean catchUpBy(long deadline) {
+        var lsn = mark();
+        while (!hasApplied(lsn)) {
+            if (System.nanoTime() - deadline > 0) {
+                return false;
+            }
+            LockSupport.parkNanos(FAST_POLL.toNanos());
+        }
+        return true;
+    }
+
+    /// Returns a position behind all commits so far. The commit of the message flushes the WAL up
+    /// to there, asynchronous commits included, so the source can send all of it.
+    private String mark() {
+        return source.value("SELECT pg_logical_emit_message(true, " + literal(NAME) + ", '')");
+    }
+
+    private boolean hasApplied(String lsn) {
+        return source.isTrue(
+                "SELECT confirmed_flush_lsn >= " + literal(lsn) + OUR_SLOT + literal(slot));
+    }
+
+    private String lag() {
+        return source.value(
+                "SELECT pg_size_pretty(pg_current_wal_lsn() - confirmed_flush_lsn)"
+                        + OUR_SLOT
+                        + literal(slot));
+    }
+
+    /// Waits through restarts and failovers of both sides.
+    private void await(BooleanSupplier isDone, Runnable showProgress) {
+        long shownAt = System.nanoTime();
+        long healthyAt = shownAt;
+        var shownError = "";
+        while (true) {
+            var error = "";
+            try {
+                if (isDone.getAsBoolean()) {
+                    return;
+                }
+                error = subscriptionError();
+                if (System.nanoTime() - shownAt > PROGRESS_EVERY.toNanos()) {
+                    shownAt = System.nanoTime();
+                    showProgress.run();
+                }
+            } catch (MoveInFailure e) {
+                if (!e.isTransient()) {
+                    throw e;
+                }
+                error = String.valueOf(e.getMessage());
+                source.close();
+                target.close();
+            }
+            if (error.isEmpty()) {
+                healthyAt = System.nanoTime();
+            } else if (System.nanoTime() - healthyAt > ERROR_LASTS_MAX.toNanos()) {
+                throw new MoveInFailure(
+                        error + "\nRemove the cause and run the command again, or add --abort.");
+            } else if (!error.equals(shownError)) {
+                out.accept("Retrying: " + error);
+                shownError = error;
+            }
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+    }
+
+    /// Returns why the subscription does not advance, or the empty text.
+    private String subscriptionError() {
+        if (!source.isTrue("SELECT wal_status <> 'lost'" + OUR_SLOT + literal(slot))) {
+            throw new MoveInFailure(
+                    "the source has lost the slot " + slot + ": add --abort, and begin again");
+        }
+        return target.value(
+                "SELECT coalesce(error, CASE state WHEN 'disabled' THEN 'the subscription is"
+                    + " disabled' END) FROM ha.subscriptions WHERE database = current_database()"
+                    + " AND name = "
+                        + literal(NAME));
+    }
+
+    /// Drops the subscription, without a connection from the target to the source.
+    void stopTarget() {
+        if (isSubscribed()) {
+            target.execute("ALTER SUBSCRIPTION " + NAME + " DISABLE");
+            target.execute("ALTER SUBSCRIPTION " + NAME + " SET (slot_name = NONE)");
+            target.execute("DROP SUBSCRIPTION " + NAME);
+        }
+    }
+
+    void cleanSource() {
+        dropSlot();
+        source.execute("DROP PUBLICATION IF EXISTS " + NAME + ", " + INSERTS);
+    }
+
+    private void dropSlot() {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                source.execute(
+                        "SELECT pg_terminate_backend(active_pid, 1000)" + OUR_SLOT + literal(slot));
+                source.execute(
+                        "SELECT pg_drop_replication_slot(slot_name)" + OUR_SLOT + literal(slot));
+                return;
+            } catch (MoveInFailure e) {
+                // A subscriber that still runs may have taken the slot again.
+                if (!e.sqlState().equals("55006") || attempt == 10) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    static String seconds(Duration time) {
+        return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1e3);
+    }
+}

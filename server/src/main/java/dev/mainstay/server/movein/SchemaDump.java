@@ -1,0 +1,149 @@
+package dev.mainstay.server.movein;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/// Reads the source's schema with the installed pg_dump, and cuts the script into its objects.
+final class SchemaDump {
+    /// The comment that begins an object; a psql command; or the start of a comment or of quoted
+    /// text, in which neither of the first two counts.
+    private static final Pattern MARK =
+            Pattern.compile(
+                    "(?md)^-- Name: (?<name>.*); Type: (?<kind>[A-Z ]+); Schema: (?<schema>.*);"
+                            + " Owner: .*|^\\\\.*|--.*|(?<quote>['\"]|(?<![\\w$])\\$\\w*\\$)");
+
+    private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) (\\d+)");
+
+    private SchemaDump() {}
+
+    /// Returns the objects in an order in which they can be created, without those of the move.
+    static List<SchemaStep> read(SqlConnection source) {
+        int major = Integer.parseInt(source.value("SHOW server_version_num")) / 10_000;
+        var command =
+                new ProcessBuilder(
+                        program(major),
+                        "--schema-only",
+                        "--encoding=UTF8",
+                        "--no-tablespaces",
+                        "--no-subscriptions",
+                        "--no-password",
+                        "--dbname=" + source.address().withoutPassword());
+        var environment = command.environment();
+        environment.keySet().removeIf(name -> name.startsWith("PG"));
+        environment.put("PGOPTIONS", "-c standard_conforming_strings=on");
+        source.address().password().ifPresent(password -> environment.put("PGPASSWORD", password));
+        try {
+            return split(run(command)).stream().filter(step -> !Replication.owns(step)).toList();
+        } catch (IOException e) {
+            throw new MoveInFailure("pg_dump failed: " + e.getMessage());
+        }
+    }
+
+    /// Finds a pg_dump that can read the source. Debian and Red Hat keep one for each version.
+    private static String program(int major) {
+        for (var folder : List.of("/usr/lib/postgresql/%d/bin", "/usr/pgsql-%d/bin")) {
+            var file = Path.of(folder.formatted(major), "pg_dump");
+            if (Files.isExecutable(file)) {
+                return file.toString();
+            }
+        }
+        var found = "there is none on the PATH";
+        try {
+            var version = VERSION.matcher(run(new ProcessBuilder("pg_dump", "--version")));
+            if (version.find()) {
+                if (Integer.parseInt(version.group(1)) >= major) {
+                    return "pg_dump";
+                }
+                found = "the one on the PATH has version " + version.group(1);
+            }
+        } catch (IOException _) {
+            // The message below says what to install.
+        }
+        throw new MoveInFailure(
+                "pg_dump %d or newer is needed, and %s (Debian: postgresql-client-%d)"
+                        .formatted(major, found, major));
+    }
+
+    private static String run(ProcessBuilder command) throws IOException {
+        var process = command.start();
+        process.getOutputStream().close();
+        var errors = CompletableFuture.supplyAsync(() -> text(process.getErrorStream()));
+        var output = text(process.getInputStream());
+        if (process.onExit().join().exitValue() != 0) {
+            throw new IOException(errors.join().strip());
+        }
+        return output;
+    }
+
+    private static String text(InputStream stream) {
+        try (stream) {
+            return new String(stream.readAllBytes(), UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Cuts a script at the comments that name its objects. The settings before the first object,
+    /// comments and psql's commands are dropped.
+    static List<SchemaStep> split(String script) {
+        var steps = new ArrayList<SchemaStep>();
+        var mark = MARK.matcher(script);
+        var sql = new StringBuilder();
+        MatchResult header = null;
+        int at = 0;
+        while (mark.find(at)) {
+            var quote = mark.group("quote");
+            int end = quote == null ? mark.end() : endOfQuote(script, mark.end(), quote);
+            sql.append(script, at, quote == null ? mark.start() : end);
+            at = end;
+            if (mark.group("name") != null) {
+                if (header != null) {
+                    steps.add(step(header, sql.toString()));
+                }
+                header = mark.toMatchResult();
+                sql.setLength(0);
+            }
+        }
+        if (header != null) {
+            steps.add(step(header, sql + script.substring(at)));
+        }
+        return steps;
+    }
+
+    private static int endOfQuote(String script, int from, String quote) {
+        int end = script.indexOf(quote, from);
+        return end < 0 ? script.length() : end + quote.length();
+    }
+
+    private static SchemaStep step(MatchResult header, String sql) {
+        var schema = header.group("schema");
+        var name = (schema.equals("-") ? "" : schema + ".") + header.group("name");
+        // pg_dump writes this default once, ahead of the first table's comment.
+        var own = sql.replaceFirst("\\sSET default_table_access_method = heap;\\s*$", "").strip();
+        return new SchemaStep(header.group("kind"), name, own, false);
+    }
+
+    /// Returns a digest that changes with any change of the schema.
+    static String digest(List<SchemaStep> steps) {
+        try {
+            var digest = MessageDigest.getInstance("SHA-256");
+            steps.forEach(step -> digest.update(step.sql().getBytes(UTF_8)));
+            return HexFormat.of().formatHex(digest.digest(), 0, 12);
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError(e);
+        }
+    }
+}

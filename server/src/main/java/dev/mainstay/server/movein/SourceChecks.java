@@ -1,0 +1,205 @@
+package dev.mainstay.server.movein;
+
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.kind.RoutineKind;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+
+/// Finds what a trial of the schema does not show: settings and privileges that replication needs,
+/// data that it does not carry, and behaviour that differs on the target. It only reads.
+final class SourceChecks {
+    /// One slot carries the changes, and one more is needed while a table is copied.
+    private static final int SLOTS_NEEDED = 2;
+
+    /// The built-in functions in the parsed expressions of the user's objects.
+    private static final String CALLS =
+            """
+            SELECT DISTINCT pg_describe_object(catalog, oid, 0),
+                (regexp_matches(tree, ':(?:op)?funcid (\\d+)', 'g'))[1]
+            FROM (SELECT tableoid, oid, ev_action::text FROM pg_rewrite
+                UNION ALL SELECT tableoid, oid, adbin::text FROM pg_attrdef
+                UNION ALL SELECT tableoid, oid, conbin::text FROM pg_constraint
+                UNION ALL SELECT tableoid, oid, tgqual::text FROM pg_trigger
+                UNION ALL SELECT tableoid, oid, prosqlbody::text FROM pg_proc
+                UNION ALL SELECT 'pg_class'::regclass, indexrelid, concat(indexprs, indpred)
+                    FROM pg_index) o (catalog, oid, tree)
+            WHERE oid >= 16384 AND NOT EXISTS (SELECT FROM pg_depend
+                WHERE classid = catalog AND objid = oid AND deptype = 'e')
+            ORDER BY 1, 2
+            """;
+
+    private final SqlConnection source;
+    private final Findings findings;
+
+    SourceChecks(SqlConnection source, Findings findings) {
+        this.source = source;
+        this.findings = findings;
+    }
+
+    /// Checks everything, before a move begins.
+    void checkAll(List<SourceTable> tables) {
+        checkServer();
+        checkPrivileges(tables);
+        checkLocale();
+        checkRows(tables);
+        checkObjects(tables);
+        checkCalls();
+    }
+
+    private void checkServer() {
+        if (source.isTrue("SELECT pg_is_in_recovery()")) {
+            findings.error("source", "is a standby: name the primary");
+        }
+        if (!source.value("SHOW wal_level").equals("logical")) {
+            findings.error("wal_level", "must be logical: set it, and restart the source");
+        }
+        checkRoom("max_replication_slots", "pg_replication_slots");
+        checkRoom("max_wal_senders", "pg_stat_replication");
+        if (WritePause.isReadOnly(source)) {
+            findings.error(
+                    "database " + source.address().database(),
+                    "has default_transaction_read_only set, as a finished move leaves it: reset"
+                            + " it to move the database again");
+        }
+    }
+
+    private void checkRoom(String setting, String view) {
+        var free = "SELECT current_setting('%s')::int - count(*) FROM %s".formatted(setting, view);
+        if (Integer.parseInt(source.value(free)) < SLOTS_NEEDED) {
+            findings.error(setting, "must leave " + SLOTS_NEEDED + " free: raise it");
+        }
+    }
+
+    private void checkPrivileges(List<SourceTable> tables) {
+        var user = "role " + source.value("SELECT current_user");
+        try {
+            source.address().connect(true).close();
+        } catch (MoveInFailure | SQLException e) {
+            findings.error(user, "cannot replicate: " + e.getMessage());
+        }
+        if (!source.isTrue(
+                "SELECT pg_has_role(datdba, 'usage') AND pg_has_role('pg_signal_backend', 'usage')"
+                        + " FROM pg_database WHERE datname = current_database()")) {
+            findings.error(
+                    user, "must own the database and be in pg_signal_backend, to stop the writes");
+        }
+        var owned =
+                Set.copyOf(
+                        source.column(
+                                "SELECT oid FROM pg_class WHERE pg_has_role(relowner, 'usage')"));
+        tables.stream()
+                .filter(table -> !owned.contains(Long.toString(table.oid())))
+                .forEach(table -> findings.error(of(table), user + " must own it, to publish it"));
+    }
+
+    private void checkLocale() {
+        var row =
+                source.rows(
+                                "SELECT pg_encoding_to_char(encoding), datcollate, datlocprovider"
+                                        + " FROM pg_database WHERE datname = current_database()")
+                        .getFirst();
+        var encoding = "encoding " + row.get(0);
+        if (row.get(0).equals("SQL_ASCII")) {
+            findings.warning(encoding, "text that is not valid UTF-8 will stop the copy");
+        } else if (!row.get(0).equals("UTF8")) {
+            findings.note(encoding, "text is converted to UTF8");
+        }
+        boolean isIcu = row.get(2).equals("i");
+        if (isIcu || !row.get(1).matches("(?i)C|POSIX|C\\.UTF-?8")) {
+            findings.warning(
+                    "collation " + (isIcu ? "of ICU" : row.get(1)),
+                    "the target sorts text by code points, so ORDER BY and < may differ");
+        }
+    }
+
+    /// Checks for rows that would not arrive. The source's clients can write such rows at any time,
+    /// so the cut-over checks again.
+    void checkRows(List<SourceTable> tables) {
+        for (var table : tables) {
+            if (!table.isLogged()) {
+                checkUnlogged(table);
+            } else if (!table.hasIdentity()) {
+                checkInsertOnly(table);
+            }
+        }
+        var largeObjects = source.value("SELECT count(*) FROM pg_largeobject_metadata");
+        if (!largeObjects.equals("0")) {
+            findings.error(
+                    "large objects",
+                    "not supported, and the database has "
+                            + largeObjects
+                            + ": store them as bytea");
+        }
+    }
+
+    private void checkUnlogged(SourceTable table) {
+        if (source.isTrue("SELECT EXISTS (SELECT FROM " + table.sql() + ")")) {
+            findings.error(
+                    of(table),
+                    "is unlogged, so its rows are not replicated: ALTER TABLE %s SET LOGGED"
+                            .formatted(table.sql()));
+        } else {
+            findings.note(of(table), "is unlogged, and must stay empty until the cut-over");
+        }
+    }
+
+    private void checkInsertOnly(SourceTable table) {
+        if (source.isTrue(
+                "SELECT pg_stat_get_tuples_updated(%d) + pg_stat_get_tuples_deleted(%d) > 0"
+                        .formatted(table.oid(), table.oid()))) {
+            findings.error(
+                    of(table),
+                    ("has had updates or deletes, which are not replicated without a replica"
+                                    + " identity: ALTER TABLE %s REPLICA IDENTITY FULL")
+                            .formatted(table.sql()));
+        } else {
+            findings.note(
+                    of(table),
+                    "has no replica identity, and must get only inserts until the cut-over");
+        }
+    }
+
+    private void checkObjects(List<SourceTable> tables) {
+        var moved = tables.stream().map(table -> Long.toString(table.oid())).toList();
+        for (var row :
+                source.rows(
+                        "SELECT tgrelid, pg_describe_object(tableoid, oid, 0) FROM pg_trigger"
+                                + " WHERE tgenabled IN ('A', 'R') ORDER BY 2")) {
+            if (moved.contains(row.getFirst())) {
+                findings.error(
+                        row.get(1),
+                        "is enabled ALWAYS or REPLICA, so it would fire for the copied rows");
+            }
+        }
+        var views = "SELECT nspname || '.' || relname " + SourceTable.FROM_RELATIONS;
+        for (var name : source.column(views + "AND relkind = 'm' AND relispopulated ORDER BY 1")) {
+            findings.note(
+                    "materialized view " + name, "is refreshed before the cut-over, not copied");
+        }
+        for (var name :
+                source.column(
+                        "SELECT subname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid"
+                                + " WHERE datname = current_database() ORDER BY 1")) {
+            findings.warning("subscription " + name, "not copied: disable it before the cut-over");
+        }
+    }
+
+    /// A statement may name any function of PostgreSQL, and fails only when it calls a missing one.
+    private void checkCalls() {
+        for (var row : source.rows(CALLS)) {
+            var function = BuiltInProcedures.of(Integer.parseUnsignedInt(row.get(1)));
+            if (function != null
+                    && function.kind() == RoutineKind.FUNCTION
+                    && function.implementation() == null) {
+                findings.warning(
+                        row.getFirst().replace("rule _RETURN on ", ""),
+                        "calls " + function.name() + "(), which is not supported");
+            }
+        }
+    }
+
+    private static String of(SourceTable table) {
+        return "table " + table.name();
+    }
+}

@@ -1,0 +1,15 @@
+/// `mainstay move-in`: moves a database from a running PostgreSQL (the *source*) into a cluster
+/// (the *target*). It is a client of both, and runs in the command's process. Start at [MoveIn].
+///
+/// - Talking to the servers: [ServerAddress], [SqlConnection], [MoveInFailure].
+/// - What is moved: [SourceTable], [SchemaStep], [SchemaDump], [RoleSteps].
+/// - What cannot be moved: [Findings], [SourceChecks], [SchemaLoad].
+/// - Rows: [Replication], [MoveState].
+/// - The cut-over: [CutOver], [WritePause], [SequenceCopy], [Checksums].
+///
+/// At most one side takes writes: the target is read-only until the cut-over, and the source from
+/// then on. The command keeps no file, so it can be interrupted anywhere and run again.
+@NullMarked
+package dev.mainstay.server.movein;
+
+import org.jspecify.annotations.NullMarked;
