@@ -22,6 +22,9 @@ public final class HistoryReader {
     /// All transactions up to this LSN have been visited.
     private long lsn;
 
+    /// The revision that is visible at `lsn`; 0 until a transaction has been visited.
+    private long revision;
+
     /// The number of keys already visited in the next transaction.
     private long seen;
 
@@ -87,9 +90,13 @@ public final class HistoryReader {
     /// @param visitors gets the first part of each transaction, and returns null to end the batch
     ///   before that transaction
     public boolean read(ReadView view, Function<ChangeSet, @Nullable Visitor> visitors) {
-        checkKept(view);
+        boolean isKnownKept = revision > 0 && revision >= view.historyFloor();
+        if (!isKnownKept) {
+            checkKept(view);
+        }
         room = BATCH_BYTES;
-        try (var changes = view.history().after(lsn)) {
+        try (var changes =
+                isKnownKept ? view.history().from(revision + 1) : view.history().after(lsn)) {
             var part = changes.nextPart();
             while (part != null) {
                 var visitor = open != null ? open : room > 0 ? visitors.apply(part) : null;
@@ -153,6 +160,7 @@ public final class HistoryReader {
         if (isWhole) {
             nextIntent = Key.copyOf();
             lsn = transaction.lsn();
+            revision = transaction.revision();
             open = null;
             seen = 0;
         }

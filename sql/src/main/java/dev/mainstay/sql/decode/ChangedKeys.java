@@ -7,8 +7,10 @@ import dev.mainstay.sql.table.IndexKeys;
 import dev.mainstay.sql.table.TableLayout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The working data for decoding one transaction of any size: several sorted maps from the store's
@@ -40,6 +42,9 @@ final class ChangedKeys implements AutoCloseable {
 
     private final SpillMap map;
 
+    /// The spaces that have a key. Most transactions use only one.
+    private final Set<Space> used = EnumSet.noneOf(Space.class);
+
     ChangedKeys(long heapLimit) {
         map = new SpillMap(heapLimit, TempFile::ofSession);
     }
@@ -54,6 +59,7 @@ final class ChangedKeys implements AutoCloseable {
     }
 
     void put(Space space, byte[] key, long tag, byte[] value) {
+        used.add(space);
         map.put(key(space, key), tag, value);
     }
 
@@ -63,8 +69,12 @@ final class ChangedKeys implements AutoCloseable {
     }
 
     byte @Nullable [] value(Space space, byte[] key) {
-        var found = map.find(key(space, key), SpillMap.NEWEST);
+        var found = find(space, key);
         return found == null ? null : found.value();
+    }
+
+    @Nullable Version find(Space space, byte[] key) {
+        return used.contains(space) ? map.find(key(space, key), SpillMap.NEWEST) : null;
     }
 
     @SuppressWarnings("ArrayRecordComponent")
@@ -80,7 +90,7 @@ final class ChangedKeys implements AutoCloseable {
         var from = key(space, TableLayout.prefix(storage));
         var cursor = map.cursor(from, IndexKeys.endOfPrefix(from), false);
         return cursor.iterator(key -> {
-            Version version = Objects.requireNonNull(cursor.take(key, SpillMap.NEWEST));
+            var version = Objects.requireNonNull(cursor.take(key, SpillMap.NEWEST));
             return new Entry(Arrays.copyOfRange(key, 1, key.length), version.tag());
         });
     }

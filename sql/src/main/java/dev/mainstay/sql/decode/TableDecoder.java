@@ -70,26 +70,35 @@ final class TableDecoder {
         };
     }
 
-    /// Returns the key that a row has after the transaction, or null if it is deleted.
-    private byte @Nullable [] target(byte[] row) {
-        var moved = keys.value(Space.MOVES, row);
-        var target = moved == null ? row : moved;
-        return (keys.tag(space, target) & ChangedKeys.NEW) == 0 ? null : target;
+    /// Returns the key that an old row has after the transaction, or null if it is deleted.
+    private byte @Nullable [] target(ChangedKeys.Entry row) {
+        var moved = keys.value(Space.MOVES, row.key());
+        if (moved == null) {
+            return row.has(ChangedKeys.NEW) ? row.key() : null;
+        }
+        return entry(moved).has(ChangedKeys.NEW) ? moved : null;
     }
 
-    /// Returns the key that a row had before the transaction, or null if it is new.
-    private byte @Nullable [] origin(byte[] row) {
-        var origin = keys.value(Space.ORIGINS, row);
+    /// Like [#target], for a row that is known to be updated.
+    private byte[] updatedKey(byte[] row) {
+        return Objects.requireNonNullElse(keys.value(Space.MOVES, row), row);
+    }
+
+    /// Returns the key that a present row had before the transaction, or null if it is new.
+    private byte @Nullable [] origin(ChangedKeys.Entry row) {
+        var origin = keys.value(Space.ORIGINS, row.key());
         if (origin != null) {
             return origin;
         }
-        return (keys.tag(space, row) & ChangedKeys.OLD) != 0 && Arrays.equals(target(row), row)
-                ? row
-                : null;
+        return row.has(ChangedKeys.OLD) && Arrays.equals(target(row), row.key()) ? row.key() : null;
     }
 
-    private boolean isUpdated(byte[] row) {
-        return (keys.tag(space, row) & ChangedKeys.OLD) != 0 && target(row) != null;
+    private ChangedKeys.Entry entry(byte[] row) {
+        return new ChangedKeys.Entry(row, keys.tag(space, row));
+    }
+
+    private boolean isUpdated(ChangedKeys.Entry row) {
+        return row.has(ChangedKeys.OLD) && target(row) != null;
     }
 
     /// Sends the deletes, and notes where the moved rows come from. Must run before the other
@@ -101,12 +110,12 @@ final class TableDecoder {
                     if (!row.has(ChangedKeys.OLD)) {
                         return;
                     }
-                    var target = target(row.key());
+                    var target = target(row);
                     if (target == null) {
                         send(view, RowChange.Kind.DELETE, row.key(), null);
                     } else if (!Arrays.equals(target, row.key())) {
                         keys.put(Space.ORIGINS, target, 0, row.key());
-                        hasBlockers |= (keys.tag(space, target) & ChangedKeys.OLD) != 0;
+                        hasBlockers |= entry(target).has(ChangedKeys.OLD);
                     }
                 });
     }
@@ -121,7 +130,7 @@ final class TableDecoder {
                 forEach(
                         storage,
                         (view, row) -> {
-                            if (row.has(ChangedKeys.NEW) && origin(row.key()) == null) {
+                            if (row.has(ChangedKeys.NEW) && origin(row) == null) {
                                 send(view, RowChange.Kind.INSERT, null, row.key());
                             }
                         }));
@@ -134,8 +143,8 @@ final class TableDecoder {
         }
         var key = entry.key();
         var giver = IndexKeys.rowKey(storage, key, oldValue(view, key), 0);
-        var taker = origin(IndexKeys.rowKey(storage, key, newValue(view, key), 0));
-        if (taker != null && !Arrays.equals(giver, taker)) {
+        var taker = origin(entry(IndexKeys.rowKey(storage, key, newValue(view, key), 0)));
+        if (taker != null && !Arrays.equals(giver, taker) && isUpdated(entry(giver))) {
             keys.put(Space.BLOCKERS, blockerKey(index, taker), 0, giver);
             hasBlockers = true;
         }
@@ -147,14 +156,17 @@ final class TableDecoder {
 
     private List<byte[]> blockers(byte[] row) {
         var found = new ArrayList<byte[]>();
-        found.add(Objects.requireNonNull(target(row)));
+        var key = updatedKey(row);
+        if (!Arrays.equals(key, row) && isUpdated(entry(key))) {
+            found.add(key);
+        }
         for (int index : uniqueIndexes) {
             var giver = keys.value(Space.BLOCKERS, blockerKey(index, row));
             if (giver != null) {
                 found.add(giver);
             }
         }
-        found.removeIf(other -> Arrays.equals(other, row) || !isUpdated(other));
+
         return found;
     }
 
@@ -164,7 +176,7 @@ final class TableDecoder {
                 forEach(
                         storage,
                         (view, row) -> {
-                            var target = row.has(ChangedKeys.OLD) ? target(row.key()) : null;
+                            var target = row.has(ChangedKeys.OLD) ? target(row) : null;
                             if (target == null) {
                                 return;
                             }
@@ -179,7 +191,7 @@ final class TableDecoder {
             if (!order.isBusy()) {
                 return rows.advance(view);
             }
-            order.advance((kind, row) -> send(view, kind, row, target(row)));
+            order.advance((kind, row) -> send(view, kind, row, updatedKey(row)));
             return true;
         };
     }

@@ -63,11 +63,11 @@ final class UpdateOrder {
                 send.accept(RowChange.Kind.DELETE, blocker);
             }
         }
-        boolean isDeleted = keys.tag(ChangedKeys.Space.VISITS, row) == DELETED;
-        var waiter = waiter(row);
+        var visit = Objects.requireNonNull(keys.find(ChangedKeys.Space.VISITS, row));
+        var waiter = Objects.requireNonNull(visit.value());
         keys.put(ChangedKeys.Space.VISITS, row, DONE, ChangedKeys.NOTHING);
         current = waiter.length == 0 ? null : waiter;
-        send.accept(isDeleted ? RowChange.Kind.INSERT : RowChange.Kind.UPDATE, row);
+        send.accept(visit.tag() == DELETED ? RowChange.Kind.INSERT : RowChange.Kind.UPDATE, row);
     }
 
     private byte[] waiter(byte[] row) {

@@ -27,7 +27,7 @@ public final class WalSender {
     private static final long EPOCH_MILLIS = 946_684_800_000L;
 
     /// While commits keep coming, they are read and sent in batches this far apart.
-    private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 

@@ -38,6 +38,12 @@ public final class History {
         return ChangeRows.walkAfter(reader.rows(), lsn, metadata.position().revision());
     }
 
+    /// Walks the transactions from a revision on, which must be above the history floor. This needs
+    /// no search, unlike [#after].
+    public ChangeRows.Walk from(long revision) {
+        return ChangeRows.walk(reader.rows(), revision);
+    }
+
     /// Returns the next few changes that the intents of a large transaction made, in key order from
     /// `from` on, or none at the end. Deletions of absent keys are among them.
     public List<ChangeRows.KeyChange> intentChanges(long revision, Key from) {
