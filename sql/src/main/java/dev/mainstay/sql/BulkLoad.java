@@ -95,6 +95,20 @@ final class BulkLoad implements Rows {
         return count;
     }
 
+    /// Returns the given rows with all of the table's columns, without storing them.
+    static Rows completed(
+            Relation table,
+            List<Integer> columns,
+            Rows given,
+            StatementContext work,
+            Execution execution) {
+        return new BulkLoad(
+                given,
+                values(table, columns, work, execution),
+                condition(table, null, work, execution),
+                work.env().session().progress());
+    }
+
     private static @Nullable Evaluator[] values(
             Relation table, List<Integer> columns, StatementContext work, Execution execution) {
         var analyzer = analyzer(work);

@@ -55,6 +55,7 @@ import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.sql.system.SystemCatalog;
 import dev.mainstay.sql.table.RowChangeTexts;
+import dev.mainstay.sql.table.SortedLoad;
 import dev.mainstay.sql.table.StoredRewrite;
 import dev.mainstay.sql.table.StoredSizes;
 import dev.mainstay.sql.table.StoredTables;
@@ -319,6 +320,15 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
+    public long loadSorted(
+            Relation table, List<Integer> columns, Rows rows, StatementContext work) {
+        try (var execution = execution(new @Nullable Object[0], work)) {
+            var completed = BulkLoad.completed(table, columns, rows, work, execution);
+            return SortedLoad.run(tables, rewrite(work), table, completed, execution);
+        }
+    }
+
+    @Override
     public TableApplier applier(Relation table, RemoteRelation remote, StatementContext work) {
         return new TableApplier(table, remote, tables, execution(new @Nullable Object[0], work));
     }
@@ -353,14 +363,17 @@ public final class SqlEngine implements Engine {
         }
     }
 
+    private StoredRewrite rewrite(StatementContext work) {
+        return new StoredRewrite(tables, (query, execution) -> run(query, execution, work));
+    }
+
     private DdlContext ddl(StatementContext work) {
-        var rewrite = new StoredRewrite(tables, (query, execution) -> run(query, execution, work));
         return new DdlContext(
                 transactions,
                 work.transaction(),
                 work.catalog(),
                 work.env(),
-                rewrite,
+                rewrite(work),
                 new PastTableLookup(work, tables, new @Nullable Object[0]));
     }
 

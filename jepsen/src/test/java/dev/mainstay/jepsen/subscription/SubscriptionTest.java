@@ -354,7 +354,10 @@ class SubscriptionTest {
     void changes_arePublishedOnward_toAnotherMainstayDatabase() {
         var tables = "create table t (k int primary key, u int unique, v text)";
         onBoth(tables);
-        source.run("insert into t select g, g, repeat('x', 100) from generate_series(1, 60000) g");
+        source.run(
+                "insert into t select g, g, repeat('x', 100) from generate_series(1, 60000) g order"
+                        + " by md5(g::text)");
+        source.run("update t set v = repeat('large', 50000) where k = 1");
         var last = new SqlEndpoint(target.port(), name + "_last");
         target.run("create database " + last.database());
         last.run(tables + "; create table marker (n int primary key)");
@@ -369,12 +372,36 @@ class SubscriptionTest {
         source.run("update t set u = -u where k < 100; delete from t where k % 7 = 0");
         last.await("table marker", source.value("update marker set n = n + 1 returning n"));
 
-        var digest = "select count(*), sum(k), sum(u) from t";
+        var digest = "select count(*), sum(k), sum(u), sum(length(v)) from t";
         assertThat(last.run(digest)).isEqualTo(source.run(digest));
+        assertSame("select k from t where u in (-5, 7, 59999)");
         assertThat(target.answer("drop database " + last.database()).error().get('C'))
                 .isEqualTo("55006");
         last.run("drop subscription onward");
         assertThat(target.run("select from pg_replication_slots")).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void aLargeCopy_checksTheLocalConstraints() {
+        source.run("create table t (k int, v text); create publication p for all tables");
+        source.run(
+                "insert into t select g % 50000, repeat('x', 100) from generate_series(1, 50001)"
+                        + " g");
+        target.run("create table t (k int primary key, v text, check (k <> 9))");
+        target.run(
+                "create subscription %s connection '%s' publication p"
+                        .formatted(name, source.connInfo()));
+        awaitError("violates check constraint");
+        target.run("alter table t drop constraint t_k_check");
+        awaitError("is duplicated");
+        target.run(
+                "alter table t drop constraint t_pkey; create unique index by_k on t (k) where k <"
+                        + " 5");
+        awaitError("by_k");
+        target.run("drop index by_k; create index on t (k)");
+        target.await("select state from ha.subscriptions where name = '" + name + "'", "streaming");
+        assertSame("select count(*) from t", "select k from t where k = 1");
     }
 
     @Test

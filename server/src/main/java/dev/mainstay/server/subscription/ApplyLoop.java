@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /// A commit takes a round of Raft, so one local commit holds all of the publisher's transactions
 /// that are waiting, up to a limit. It never holds a part of one. If a transaction fails behind
 /// others, all are rolled back, and the worker runs a new loop that commits before that
-/// transaction; see [#failedBatchLsn].
+/// transaction; see [#hasLostBatch].
 final class ApplyLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ApplyLoop.class);
 
@@ -42,7 +42,7 @@ final class ApplyLoop {
     private final StreamedTransactions streamed = new StreamedTransactions();
     private final Map<Integer, RemoteRelation> relations = new HashMap<>();
 
-    /// The transaction before which to commit; 0 for none.
+    /// The transaction that has failed last, before which to commit; 0 for none.
     private final long barrierLsn;
 
     /// Everything before this LSN is applied, but perhaps not committed.
@@ -60,7 +60,7 @@ final class ApplyLoop {
 
     private long batchBytes;
     private long batchNanos;
-    private long committedNanos = System.nanoTime();
+    private long committedNanos = System.nanoTime() - IDLE_NANOS;
     private boolean isWorking;
 
     ApplyLoop(
@@ -99,10 +99,15 @@ final class ApplyLoop {
         }
     }
 
-    /// Returns the LSN of the transaction that has failed, if earlier ones were rolled back with
-    /// it; else 0.
-    long failedBatchLsn() {
-        return hasBatch ? finalLsn : 0;
+    /// Returns the LSN of the transaction that has failed; 0 if the error came between
+    /// transactions.
+    long failedLsn() {
+        return finalLsn;
+    }
+
+    /// Whether earlier transactions were rolled back with the one that has failed.
+    boolean hasLostBatch() {
+        return hasBatch && finalLsn != 0;
     }
 
     /// Returns whether it has committed changes.

@@ -51,7 +51,7 @@ final class SubscriptionWorker {
     /// Whether the stored error is disproved once a copy begins, which may then take hours.
     private boolean isErrorOutdated = true;
 
-    /// See [ApplyLoop#failedBatchLsn].
+    /// See [ApplyLoop#failedLsn].
     private long barrierLsn;
 
     SubscriptionWorker(Sessions sessions, Subscription subscription) {
@@ -184,9 +184,9 @@ final class SubscriptionWorker {
                         () -> !isStopped() && goesOn.getAsBoolean(),
                         () -> noteWorking(local, isComplete));
             } catch (SqlException e) {
-                long failed = loop.failedBatchLsn();
-                barrierLsn = failed == 0 ? barrierLsn : failed;
-                if (failed == 0 || isTransient(e)) {
+
+                barrierLsn = loop.failedLsn() == 0 ? barrierLsn : loop.failedLsn();
+                if (!loop.hasLostBatch() || isTransient(e)) {
                     throw e;
                 }
                 local.rollback();

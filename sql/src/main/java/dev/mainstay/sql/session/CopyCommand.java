@@ -183,6 +183,12 @@ final class CopyCommand {
                     name != null && source.isLongerThan(MUCH)
                             ? new FreshTable(context).of(name, table, select(name, table, columns))
                             : table;
+            if (target.storage() != table.storage() && isInitialCopyWithoutTriggers(target)) {
+                return RunningStatement.done(
+                        "COPY "
+                                + context.engine()
+                                        .loadSorted(target, numbers, reader, context.work()));
+            }
             long rows =
                     context.engine()
                             .load(target, numbers, reader, statement.whereClause(), context.work());
@@ -190,6 +196,13 @@ final class CopyCommand {
         } catch (SqlException e) {
             throw reader.explain(e);
         }
+    }
+
+    /// Whether this is a subscription's copy that nothing observes row by row. A client's COPY must
+    /// name the line of a duplicate key.
+    private boolean isInitialCopyWithoutTriggers(Relation table) {
+        return context.client instanceof SubscriptionClient
+                && table.triggers().stream().noneMatch(trigger -> trigger.isEnabled(true));
     }
 
     /// Describes how to parse a column. A domain is parsed as its base type.

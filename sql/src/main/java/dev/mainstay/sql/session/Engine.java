@@ -106,6 +106,10 @@ public interface Engine {
             @Nullable Expression where,
             StatementContext work);
 
+    /// Like [#load], but faster, for a table that this statement has given new storage. No trigger
+    /// fires, and no foreign key is checked.
+    long loadSorted(Relation table, List<Integer> columns, Rows rows, StatementContext work);
+
     /// Begins to apply a subscription's changes to a locked table. The caller closes the result.
     TableApplier applier(Relation table, RemoteRelation remote, StatementContext work);
 

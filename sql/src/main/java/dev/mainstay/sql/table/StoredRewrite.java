@@ -173,7 +173,7 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     /// Builds the secondary indexes of a table whose rows were just written.
-    private void buildIndexes(Context context, Relation table) {
+    void buildIndexes(Context context, Relation table) {
         for (var index : table.indexes()) {
             if (!index.holdsRows() && index.isReady()) {
                 if (!index.isValid()) {

@@ -228,6 +228,10 @@ final class TableWriter {
         store.accept(key, largeValues.encodeNew(row));
     }
 
+    void countInserted(long rows) {
+        counts.add(Kind.INSERTED, rows);
+    }
+
     /// Makes [#insert] skip the secondary indexes, which the caller builds afterwards.
     void skipIndexes() {
         entries.clear();

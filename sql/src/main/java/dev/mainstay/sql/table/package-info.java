@@ -15,7 +15,7 @@
 ///   [DeferrableKeys], [ConstraintViolations], [ReplicaIdentityChecks], [CurrentTables].
 /// - The index for the children of a key: [ForeignKeyIndex].
 /// - Triggers: [TableTriggers], [TransitionRows], [EventQueue], [TriggerColumns].
-/// - For subscriptions: [ReplicaWriter], [RowSearch].
+/// - For subscriptions: [ReplicaWriter], [RowSearch], [SortedLoad].
 /// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader], [IndexBuild], [KeySorter].
 /// - For concurrent index builds: [InvalidIndex], [IndexValidation].
 /// - For ANALYZE: [RowSampler], [ExpressionSampler], [ModifiedRowCounts].

@@ -1,0 +1,61 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.service.Progress;
+import java.util.function.BiConsumer;
+
+/// Fills a table whose storage is new in this transaction, as a table rewrite does: it sorts the
+/// rows by their primary key, and builds the other indexes afterwards. Neither triggers nor foreign
+/// keys see the rows, and a duplicate key is found only at the end.
+public final class SortedLoad {
+    private SortedLoad() {}
+
+    /// Returns the number of rows.
+    ///
+    /// @param rows indexed by attribute number − 1
+    public static long run(
+            StoredTables tables,
+            StoredRewrite rewrite,
+            Relation table,
+            Rows rows,
+            Execution execution) {
+        var transaction = execution.transaction();
+        var layout = tables.layout(table, execution);
+        var rules = execution.env().engine().tableRules().of(table);
+        var writer = tables.writer(table, rules, execution);
+        var primary = layout.primary();
+        long count;
+        if (primary == null) {
+            count = encode(rows, writer, transaction::put);
+        } else {
+            try (var build =
+                    new IndexBuild(
+                            layout, new IndexEntryBuilder(primary, rules, execution), execution)) {
+                count = encode(rows, writer, build::addRow);
+                build.finish((key, value) -> layout.decode(key, value, 0, transaction));
+            }
+        }
+        writer.countInserted(count);
+        var progress = execution.env().session().progress();
+        progress.begin(
+                new Progress.Task(
+                        "CREATE INDEX", table.oid(), 0, "building index: scanning table"));
+        rewrite.buildIndexes(
+                new TableRewrite.Context(transaction, execution.catalog(), execution.env()), table);
+        return count;
+    }
+
+    private static long encode(Rows rows, TableWriter writer, BiConsumer<byte[], byte[]> store) {
+        long count = 0;
+        for (var row = rows.next(); row != null; row = rows.next()) {
+            Interrupts.check();
+            writer.complete(row);
+            writer.encodeRewritten(row, store);
+            count++;
+        }
+        return count;
+    }
+}

@@ -1,0 +1,233 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.catalog.Subscription;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.service.OneNodeCluster;
+import dev.mainstay.sql.service.Publishers;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.session.SubscriptionSession;
+import dev.mainstay.sql.subscription.RemoteRelation;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.type.Oids;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What a subscription's worker may commit. The tests play the publisher's part themselves.
+class SubscriptionSessionTest {
+    private static final long SLOT_LSN = 100;
+    private static final long COPY_LSN = 200;
+    private static final Publishers.TableName NAME = new Publishers.TableName("public", "t");
+    private static final RemoteRelation REMOTE =
+            new RemoteRelation(
+                    "public",
+                    "t",
+                    false,
+                    List.of(
+                            new RemoteRelation.Column("k", Oids.INT4, true),
+                            new RemoteRelation.Column("v", Oids.INT4, false)));
+
+    private final MemoryReplica replica = new MemoryReplica();
+    private final TransactionManager transactions = replica.newDatabase();
+    private final Sessions sessions =
+            new Sessions(
+                    transactions,
+                    new CatalogStore(),
+                    new SqlEngine(transactions, new OneNodeCluster(), new OneTablePublisher()),
+                    0,
+                    10);
+    private final TextClient client = new TextClient();
+    private final Session user = sessions.open(new Login("postgres", true, "postgres"), client);
+    private final List<SubscriptionSession> workers = new ArrayList<>();
+
+    private static final class OneTablePublisher implements Publishers {
+        @Override
+        public Published describe(Subscription subscription) {
+            return new Published(List.of(NAME), List.of());
+        }
+
+        @Override
+        public long createSlot(Subscription subscription) {
+            return SLOT_LSN;
+        }
+
+        @Override
+        public void dropSlot(Subscription subscription) {}
+    }
+
+    @BeforeEach
+    void subscribe() {
+        ask("create domain given as int not null; create table t (k int primary key, v given)");
+        ask("create subscription s connection '' publication p");
+        var worker = startWorker();
+        var rows = new ByteArrayInputStream("1\t1\n".getBytes(StandardCharsets.UTF_8));
+        worker.copy(
+                worker.tablesToCopy().keySet().iterator().next(),
+                NAME,
+                List.of("k", "v"),
+                rows::read,
+                COPY_LSN);
+    }
+
+    @AfterEach
+    void close() {
+        workers.forEach(SubscriptionSession::close);
+        user.close();
+        sessions.close();
+    }
+
+    private String ask(String sql) {
+        var answer = client.ask(user, sql);
+        assertThat(answer).doesNotContain("! ");
+        return answer.lines().findFirst().orElseThrow();
+    }
+
+    private String rows() {
+        return ask("select string_agg(k || '=' || v, ' ' order by k) from t");
+    }
+
+    private SubscriptionSession startWorker() {
+        var worker =
+                new SubscriptionSession(
+                        sessions,
+                        Subscription.all(sessions.currentCatalog()).getFirst(),
+                        () -> {},
+                        _ -> {});
+        workers.add(worker);
+        worker.start();
+        return worker;
+    }
+
+    private static void insert(
+            SubscriptionSession worker, long lsn, String key, @Nullable String value) {
+        worker.change(REMOTE, lsn, table -> table.insert(new @Nullable Object[] {key, value}));
+    }
+
+    private static void assertFails(String code, Runnable work) {
+        assertThatThrownBy(work::run)
+                .isInstanceOfSatisfying(
+                        SqlException.class, e -> assertThat(e.code()).isEqualTo(code));
+    }
+
+    @Test
+    void changesThatTheCopyHas_areSkipped_andTheTableIsReadyOnceTheStreamPassesIt() {
+        var worker = startWorker();
+        insert(worker, COPY_LSN - 1, "1", "1");
+        worker.commit(COPY_LSN - 1);
+        assertThat(ask("select srsubstate from pg_subscription_rel")).isEqualTo("s");
+
+        insert(worker, COPY_LSN, "2", "2");
+        worker.commit(COPY_LSN + 1);
+
+        assertThat(rows()).isEqualTo("1=1 2=2");
+        assertThat(ask("select srsubstate from pg_subscription_rel")).isEqualTo("r");
+    }
+
+    @Test
+    void aWorkerWithAnOutdatedPosition_appliesNothing() {
+        var outdated = startWorker();
+        var current = startWorker();
+        insert(current, 300, "2", "2");
+        current.commit(301);
+
+        assertFails("40001", () -> insert(outdated, 300, "3", "3"));
+        assertFails("40001", () -> outdated.commit(301));
+
+        outdated.start();
+        assertThat(outdated.position()).isEqualTo(301);
+        assertThat(rows()).isEqualTo("1=1 2=2");
+    }
+
+    @Test
+    void afterACommitWithoutAnAnswer_theWorkerStartsWhereTheLogSays() {
+        var worker = startWorker();
+        insert(worker, 300, "2", "2");
+        replica.loseNextAnswer();
+        assertFails("08007", () -> worker.commit(301));
+
+        worker.start();
+
+        assertThat(worker.position()).isEqualTo(301);
+        assertThat(rows()).isEqualTo("1=1 2=2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "alter subscription s disable",
+                "alter subscription s refresh publication",
+                "drop subscription s"
+            })
+    void anOpenBatch_isRefusedAfterDdlOnItsSubscription(String ddl) {
+        var worker = startWorker();
+        insert(worker, 300, "2", "2");
+
+        ask(ddl);
+
+        assertFails("40001", () -> worker.commit(301));
+        assertFails("40001", worker::start);
+        assertThat(rows()).isEqualTo("1=1");
+    }
+
+    @Test
+    void aTableThatIsRewrittenBeforeItsFirstChangeInABatch_getsTheChange() {
+        var worker = startWorker();
+        // A change that is skipped opens the batch without writing.
+        worker.truncate(List.of(), false, 300);
+        ask("alter table t alter k type bigint; create unique index on t (v)");
+
+        worker.change(
+                REMOTE,
+                300,
+                table -> table.update(new Object[] {"1", "1"}, new Object[] {"5", "6"}));
+        worker.commit(301);
+
+        assertThat(ask("set enable_seqscan = off")).isEqualTo("SET");
+        assertThat(ask("select k from t where v = 6")).isEqualTo("5");
+    }
+
+    @Test
+    void theLocalDomainAndTheOwnersPrivileges_areChecked() {
+        assertFails("23502", () -> insert(startWorker(), 300, "2", null));
+
+        ask(
+                "create role demoted superuser; alter subscription s owner to demoted; alter role"
+                        + " demoted nosuperuser");
+        assertFails("42501", () -> insert(startWorker(), 300, "2", "2"));
+    }
+
+    @Test
+    void aPublisherWithAnotherKey_isRefused() {
+        ask("alter table t drop constraint t_pkey, add primary key (v)");
+        assertThatThrownBy(() ->
+                        startWorker()
+                                .change(
+                                        REMOTE,
+                                        300,
+                                        table -> table.delete(new Object[] {"1", "1"})))
+                .hasMessageStartingWith("publisher did not send replica identity column");
+
+        ask("alter table t drop constraint t_pkey");
+        assertThatThrownBy(() ->
+                        startWorker()
+                                .change(
+                                        REMOTE,
+                                        300,
+                                        table -> table.delete(new Object[] {"1", "1"})))
+                .hasMessageContaining("has neither REPLICA IDENTITY index nor PRIMARY KEY");
+    }
+}
