@@ -77,47 +77,7 @@ class LogicalConsumersTest {
             try (var debezium =
                     new DebeziumConsumer(ofDebezium, ports, folder.resolve("offsets"))) {
                 debezium.start();
-                for (int kill = 0; kill <= KILLS; kill++) {
-                    var load =
-                            start(
-                                    "pgbench",
-                                    "-n",
-                                    "-c",
-                                    "2",
-                                    "-T",
-                                    "3600",
-                                    conninfo(ports, "read-write"));
-                    if (kill == 0) {
-                        // The tables are copied under load, from a follower.
-                        rows(
-                                subscriber,
-                                "create subscription copy connection '%s' publication everything"
-                                        .formatted(conninfo(ports, "standby")));
-                    }
-                    awaitLoad();
-                    awaitConsumers(subscriber, debezium, received);
-                    if (kill == 0) {
-                        rows(
-                                subscriber,
-                                "alter subscription copy connection '%s'"
-                                        .formatted(conninfo(ports, "read-write")));
-                        awaitConsumers(subscriber, debezium, received);
-                    }
-                    if (kill < KILLS) {
-                        killLeader(cluster);
-                    }
-                    load.destroyForcibly().waitFor();
-                }
-                Await.until(
-                        "pgbench's sessions have ended",
-                        PATIENCE,
-                        () ->
-                                rows(
-                                                ports,
-                                                "select from pg_stat_activity where"
-                                                        + " application_name = 'pgbench'")
-                                        .isEmpty());
-                awaitConsumers(subscriber, debezium, received);
+                runLoad(cluster, subscriber, debezium, received);
             }
             var expected = rows(ports, RebuiltTables.query());
             assertSame("PostgreSQL", rows(subscriber, RebuiltTables.query()), expected);
@@ -125,6 +85,49 @@ class LogicalConsumersTest {
             assertSame("pg_recvlogical", ofRecvlogical.lines(), expected);
             System.out.printf("%d kills, %d rows%n", KILLS, expected.size());
         }
+    }
+
+    /// Runs pgbench through all kills, and returns when the consumers have caught up.
+    private void runLoad(
+            MainstayCluster cluster,
+            List<Integer> subscriber,
+            DebeziumConsumer debezium,
+            Path received)
+            throws IOException, InterruptedException {
+        for (int kill = 0; kill <= KILLS; kill++) {
+            var load =
+                    start("pgbench", "-n", "-c", "2", "-T", "3600", conninfo(ports, "read-write"));
+            if (kill == 0) {
+                // The tables are copied under load, from a follower.
+                rows(
+                        subscriber,
+                        "create subscription copy connection '%s' publication everything"
+                                .formatted(conninfo(ports, "standby")));
+            }
+            awaitLoad();
+            awaitConsumers(subscriber, debezium, received);
+            if (kill == 0) {
+                rows(
+                        subscriber,
+                        "alter subscription copy connection '%s'"
+                                .formatted(conninfo(ports, "read-write")));
+                awaitConsumers(subscriber, debezium, received);
+            }
+            if (kill < KILLS) {
+                killLeader(cluster);
+            }
+            load.destroyForcibly().waitFor();
+        }
+        Await.until(
+                "pgbench's sessions have ended",
+                PATIENCE,
+                () ->
+                        rows(
+                                        ports,
+                                        "select from pg_stat_activity where"
+                                                + " application_name = 'pgbench'")
+                                .isEmpty());
+        awaitConsumers(subscriber, debezium, received);
     }
 
     private void publish(List<Integer> subscriber) throws IOException {
