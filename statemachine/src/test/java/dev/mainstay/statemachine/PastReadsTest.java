@@ -4,6 +4,8 @@ import static dev.mainstay.statemachine.TestGroup.key;
 import static dev.mainstay.statemachine.TestGroup.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.statemachine.mvcc.KeyRange;
+import java.util.ArrayList;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.mvcc.Version;
 import dev.mainstay.statemachine.storage.ByteCursor;
@@ -41,10 +43,35 @@ class PastReadsTest {
         }
     }
 
+    @Test
+    void aScan_paysNeitherForKeysThatItDoesNotReach_norForEachVersionOfAKey() {
+        var bytes = new MemoryByteStore();
+        try (var group = new TestGroup(bytes)) {
+            group.kv(put("a", "first"));
+            group.kv(put("z", "last"));
+            for (int i = 0; i < 4_000; i++) {
+                group.kv(put("hot", "" + i), put("k" + i % 500, "" + i));
+            }
+            var all = new KeyRange(key("a"), key("zz"));
+            var hot = new KeyRange(key("a"), key("k0").successor());
+            for (boolean descending : new boolean[] {false, true}) {
+                var counted = new Counted(bytes);
+                new StateReader(counted).scan(all, 4_003, descending, (_, _) -> false);
+                assertThat(counted.steps).isLessThan(10);
+
+                var found = new ArrayList<Long>();
+                new StateReader(counted).scan(hot, 2_004, descending, (_, version) -> found.add(version.modRevision()));
+                assertThat(found).containsExactlyInAnyOrder(2L, 2_004L, 2_004L);
+                assertThat(counted.steps).isLessThan(100);
+            }
+        }
+    }
+
     private static final class Counted implements ByteReader {
 
         private final ByteStore inner;
         private int reads;
+        private int steps;
 
         private Counted(ByteStore inner) {
             this.inner = inner;
@@ -60,7 +87,29 @@ class PastReadsTest {
         public ByteCursor scan(
                 ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
             reads++;
-            return inner.scan(family, from, to, descending);
+            var cursor = inner.scan(family, from, to, descending);
+            return new ByteCursor() {
+                @Override
+                public boolean next() {
+                    steps++;
+                    return cursor.next();
+                }
+
+                @Override
+                public byte[] key() {
+                    return cursor.key();
+                }
+
+                @Override
+                public byte[] value() {
+                    return cursor.value();
+                }
+
+                @Override
+                public void close() {
+                    cursor.close();
+                }
+            };
         }
     }
 }

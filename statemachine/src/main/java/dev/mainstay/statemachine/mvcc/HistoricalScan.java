@@ -7,23 +7,27 @@ import org.jspecify.annotations.Nullable;
 
 /// A cursor over the stored records as of a past revision. It merges the keys of `current` with
 /// those of `ended_key`, which lists every key deleted since. Belongs to one thread.
+///
+/// Neither cursor runs ahead of the other by more than one key, so a reader that stops early pays
+/// only for the keys that it has passed.
 final class HistoricalScan implements ByteCursor {
 
-    private record Ended(Key key, long end) {}
+    /// After so many rows of one key in `ended_key`, a seek is cheaper than further steps.
+    private static final int STEPS_MAX = 64;
 
     private final StateReader reader;
+    private final KeyRange range;
     private final ByteCursor newest;
-    private final ByteCursor indexed;
     private final long revision;
     private final boolean descending;
     private final Runnable check;
+    private ByteCursor indexed;
 
-    /// Whether each cursor is at a row that was not yet consumed.
-    private boolean hasNewest;
+    /// The key at which each cursor stands and which was not yet consumed; null at its end.
+    private @Nullable Key newestKey;
 
-    private boolean hasIndexed;
+    private @Nullable Key indexedKey;
     private boolean hasBegun;
-    private @Nullable Ended ended;
     private Key key = Key.copyOf();
     private byte[] record = {};
 
@@ -31,6 +35,7 @@ final class HistoricalScan implements ByteCursor {
     HistoricalScan(
             StateReader reader, KeyRange range, long revision, boolean descending, Runnable check) {
         this.reader = reader;
+        this.range = range;
         this.revision = revision;
         this.descending = descending;
         this.check = check;
@@ -43,28 +48,26 @@ final class HistoricalScan implements ByteCursor {
                                 to == null ? null : to.bytes(),
                                 descending);
         try {
-            indexed =
-                    reader.rows()
-                            .scan(
-                                    ColumnFamily.ENDED_KEY,
-                                    VersionRecords.escape(range.from()),
-                                    to == null ? null : VersionRecords.escape(to),
-                                    descending);
+            indexed = scanIndexed(VersionRecords.escape(range.from()), to);
         } catch (RuntimeException e) {
             newest.close();
             throw e;
         }
     }
 
+    private ByteCursor scanIndexed(byte[] from, @Nullable Key to) {
+        var end = to == null ? null : VersionRecords.escape(to);
+        return reader.rows().scan(ColumnFamily.ENDED_KEY, from, end, descending);
+    }
+
     @Override
     public boolean next() {
         if (!hasBegun) {
             hasBegun = true;
-            hasNewest = newest.next();
-            hasIndexed = indexed.next();
-            ended = nextEnded();
+            advanceNewest();
+            advanceIndexed();
         }
-        while (hasNewest || ended != null) {
+        while (newestKey != null || indexedKey != null) {
             check.run();
             var row = nextKey();
             var found = reader.olderRecord(row, key, revision);
@@ -79,20 +82,16 @@ final class HistoricalScan implements ByteCursor {
     /// Moves to the next key of either cursor, and returns the record at which the search for its
     /// past version begins.
     private byte @Nullable [] nextKey() {
-        var current = hasNewest ? Key.wrap(newest.key()) : null;
-        var first = ended;
-        if (first == null || (current != null && isFirst(current, first.key))) {
-            key = Objects.requireNonNull(current);
-            var row = newest.value();
-            hasNewest = newest.next();
-            return row;
+        boolean isNewestFirst =
+                indexedKey == null || (newestKey != null && isFirst(newestKey, indexedKey));
+        key = Objects.requireNonNull(isNewestFirst ? newestKey : indexedKey);
+        long end = isNewestFirst ? 0 : consumeIndexed();
+        byte[] row = null;
+        if (key.equals(newestKey)) {
+            row = end == 0 ? newest.value() : null;
+            advanceNewest();
         }
-        key = first.key;
-        if (key.equals(current)) {
-            hasNewest = newest.next();
-        }
-        ended = nextEnded();
-        return reader.endedRow(first.end, key);
+        return end == 0 ? row : reader.endedRow(end, key);
     }
 
     private boolean isFirst(Key one, Key other) {
@@ -100,26 +99,41 @@ final class HistoricalScan implements ByteCursor {
         return descending ? order > 0 : order < 0;
     }
 
-    /// Returns the next key that `ended_key` lists with an end after `revision`, with the earliest
-    /// such end.
-    private @Nullable Ended nextEnded() {
-        Ended found = null;
-        while (hasIndexed) {
-            check.run();
-            var row = indexed.key();
-            long end = VersionRecords.endOf(row);
-            if (end > revision) {
-                var listed = VersionRecords.unescape(row);
-                if (found != null && !found.key.equals(listed)) {
-                    return found;
-                }
-                if (found == null || end < found.end) {
-                    found = new Ended(listed, end);
-                }
+    /// Moves past the rows that `ended_key` has for `key`. Returns their earliest end after
+    /// `revision`, or 0.
+    private long consumeIndexed() {
+        long first = 0;
+        for (int steps = 0; key.equals(indexedKey); steps++) {
+            if (steps == STEPS_MAX) {
+                seekPastKey();
+                return reader.firstIndexedEnd(key, revision);
             }
-            hasIndexed = indexed.next();
+            check.run();
+            long end = VersionRecords.endOf(indexed.key());
+            if (end > revision && (first == 0 || end < first)) {
+                first = end;
+            }
+            advanceIndexed();
         }
-        return found;
+        return first;
+    }
+
+    private void seekPastKey() {
+        var passed = indexed;
+        indexed =
+                descending
+                        ? scanIndexed(VersionRecords.escape(range.from()), key)
+                        : scanIndexed(VersionRecords.endedKey(key, Long.MAX_VALUE), range.to());
+        passed.close();
+        advanceIndexed();
+    }
+
+    private void advanceNewest() {
+        newestKey = newest.next() ? Key.wrap(newest.key()) : null;
+    }
+
+    private void advanceIndexed() {
+        indexedKey = indexed.next() ? VersionRecords.unescape(indexed.key()) : null;
     }
 
     @Override

@@ -78,7 +78,7 @@ public final class StateReader {
     }
 
     /// Returns the first revision after `revision` that `ended_key` lists for the key, or 0.
-    private long firstIndexedEnd(Key key, long revision) {
+    long firstIndexedEnd(Key key, long revision) {
         var from = VersionRecords.endedKey(key, revision + 1);
         var to = VersionRecords.endedKey(key, Long.MAX_VALUE);
         try (var indexed = rows.scan(ColumnFamily.ENDED_KEY, from, to, false)) {
