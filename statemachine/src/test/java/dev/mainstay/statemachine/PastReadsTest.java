@@ -5,7 +5,6 @@ import static dev.mainstay.statemachine.TestGroup.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.statemachine.mvcc.KeyRange;
-import java.util.ArrayList;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.mvcc.Version;
 import dev.mainstay.statemachine.storage.ByteCursor;
@@ -13,6 +12,7 @@ import dev.mainstay.statemachine.storage.ByteReader;
 import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
+import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -60,7 +60,12 @@ class PastReadsTest {
                 assertThat(counted.steps).isLessThan(10);
 
                 var found = new ArrayList<Long>();
-                new StateReader(counted).scan(hot, 2_004, descending, (_, version) -> found.add(version.modRevision()));
+                new StateReader(counted)
+                        .scan(
+                                hot,
+                                2_004,
+                                descending,
+                                (_, version) -> found.add(version.modRevision()));
                 assertThat(found).containsExactlyInAnyOrder(2L, 2_004L, 2_004L);
                 assertThat(counted.steps).isLessThan(100);
             }

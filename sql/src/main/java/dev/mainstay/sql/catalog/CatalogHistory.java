@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /// Loads the catalog of an earlier revision, with the search path of a new session, and caches the
 /// last few. Thread-safe.
@@ -26,6 +27,11 @@ public final class CatalogHistory {
 
     /// Guarded by itself.
     private final Deque<Loaded> kept = new ArrayDeque<>();
+
+    private record Merged(int database, long thenEpoch, long todayEpoch, CatalogSnapshot catalog) {}
+
+    /// The last results of [#merged]. Guarded by itself.
+    private final Deque<Merged> merged = new ArrayDeque<>();
 
     /// @param present the current catalog, which is used if it has not changed since `revision`
     public CatalogView at(ReadView view, long revision, CatalogView present) {
@@ -52,6 +58,29 @@ public final class CatalogHistory {
             }
         }
         return loaded.catalog;
+    }
+
+    /// Returns the [PastCatalog] of two catalogs, and calls `build` only if it is not cached.
+    /// Building it reads the history of every object that was dropped in between.
+    CatalogSnapshot merged(
+            CatalogSnapshot then, CatalogSnapshot today, Supplier<CatalogSnapshot> build) {
+        synchronized (merged) {
+            for (var known : merged) {
+                if (known.database == today.databaseOid()
+                        && known.thenEpoch == then.epoch()
+                        && known.todayEpoch == today.epoch()) {
+                    return known.catalog;
+                }
+            }
+        }
+        var built = build.get();
+        synchronized (merged) {
+            merged.addFirst(new Merged(today.databaseOid(), then.epoch(), today.epoch(), built));
+            if (merged.size() > KEPT_MIN) {
+                merged.removeLast();
+            }
+        }
+        return built;
     }
 
     /// Returns the catalog with the search path of a new session.

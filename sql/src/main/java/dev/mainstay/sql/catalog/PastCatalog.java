@@ -59,7 +59,8 @@ public final class PastCatalog {
                             + today.currentDatabase().name()
                             + "\" did not exist at that time");
         }
-        return new PastCatalog(then, today, state.view()).build().asOf(state.revision(), today);
+        return history.merged(then, today, () -> new PastCatalog(then, today, state.view()).build())
+                .asOf(state.revision(), today);
     }
 
     /// Returns the last revision at which a schema had a relation of a name that is free now, or 0.
