@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.mainstay</groupId><artifactId>parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>server</artifactId>
-  <properties><test.forks>2</test.forks></properties>
+  <properties><test.forks>2</test.forks><maven.test.skip>false</maven.test.skip></properties>
   <dependencies>
     <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId></dependency>
@@ -78,6 +78,21 @@
                 <!-- Carries a copy of jspecify's annotations. -->
                 <part>org.apache.ratis:ratis-thirdparty-misc</part>
               </ignoredUsedUndeclaredDependencies>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The S3 server of the tests. It runs in a process of its own, so that its libraries and ours do not mix. -->
+            <id>s3proxy</id>
+            <phase>generate-test-resources</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>4.1.0</version><classifier>jar-with-dependencies</classifier>
+                  <outputDirectory>${project.basedir}/target/s3proxy</outputDirectory><destFileName>s3proxy.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
             </configuration>
           </execution>
           <execution>

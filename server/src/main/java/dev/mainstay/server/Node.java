@@ -282,6 +282,7 @@ public final class Node implements AutoCloseable {
         LOG.info("stops");
         threads.markStopping();
         try {
+            archiver.flush();
             transferLeadership();
             sql.drain();
             drain();

@@ -44,7 +44,7 @@ public final class Queries {
         }
     }
 
-    static List<String> rows(Connection connection, String text) throws SQLException {
+    public static List<String> rows(Connection connection, String text) throws SQLException {
         try (var statement = connection.createStatement()) {
             return statement.execute(text) ? rows(statement.getResultSet()) : List.of();
         }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 
 /// Work that an [ArchiveThread] repeats. It belongs to that thread.
 interface ArchiveTask {
@@ -22,7 +23,8 @@ interface ArchiveTask {
         return switch (failure) {
             case AccessDeniedException _ -> "permission denied: " + failure.getMessage();
             case NoSuchFileException _ -> "no such file: " + failure.getMessage();
-            case FileAlreadyExistsException _ -> "not a directory: " + failure.getMessage();
+            case FileAlreadyExistsException _, NotDirectoryException _ ->
+                    "not a directory: " + failure.getMessage();
             case IOException _ ->
                     String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
             default -> failure.toString();

@@ -29,7 +29,10 @@ public final class Archiver implements AutoCloseable {
     private static final String HOLD = "archive";
 
     /// An archive that makes no progress for this long is reported, although no call has failed.
-    private static final Duration STALL = Duration.ofSeconds(60);
+    private static final Duration STALL = Duration.ofSeconds(30);
+
+    /// How long a node that stops waits for its last segment.
+    private static final Duration FLUSH_WAIT = Duration.ofSeconds(3);
 
     private final Gateway gateway;
     private final ReplicatedLog log;
@@ -50,7 +53,8 @@ public final class Archiver implements AutoCloseable {
     /// Guarded by this object's monitor.
     private boolean isClosed;
 
-    private record Workers(MemberArchiver member, List<ArchiveThread> threads) {}
+    private record Workers(
+            MemberArchiver member, LeaderArchiver leader, List<ArchiveThread> threads) {}
 
     public Archiver(Gateway gateway, ReplicatedLog log, LogHolds holds, NodeConfig config)
             throws IOException {
@@ -109,10 +113,7 @@ public final class Archiver implements AutoCloseable {
         long spare =
                 Files.getFileStore(config.directory()).getUsableSpace()
                         - config.raft().diskReserveBytes();
-        if (bytes
-                > Math.min(
-                        spare,
-                        (known == null ? ArchiveSettings.of(Map.of()) : known).keptBytes())) {
+        if (bytes > spare || (known != null && bytes > known.keptBytes())) {
             holds.release(HOLD);
         } else {
             holds.hold(HOLD, after);
@@ -131,7 +132,7 @@ public final class Archiver implements AutoCloseable {
                         new ArchiveThread("archive-member", member, current),
                         new ArchiveThread("archive-leader", leader, current));
         threads.forEach(ArchiveThread::start);
-        workers = new Workers(member, threads);
+        workers = new Workers(member, leader, threads);
     }
 
     private void publishReport(ArchiveStatus status) throws IOException {
@@ -142,7 +143,7 @@ public final class Archiver implements AutoCloseable {
         var report = running.member.report(status.timeline());
         if (running.threads.stream().anyMatch(thread -> thread.silence().compareTo(STALL) > 0)) {
             report =
-                    report.withAccess("the archive has not answered for more than a minute", false);
+                    report.withAccess("it has not answered for " + STALL.toSeconds() + " s", false);
         }
         state.publish(report);
     }
@@ -165,11 +166,24 @@ public final class Archiver implements AutoCloseable {
                 status.backup().newestMicros() / 1_000_000);
     }
 
+    /// Archives what is committed, if this member leads. A node does so before it stops, because
+    /// the whole cluster may be stopping. Waits a few seconds at most.
+    public void flush() throws InterruptedException {
+        var running = workers;
+        if (running != null
+                && gateway.leadingTerm() != 0
+                && state.status().isOpen()
+                && !running.leader.flush(FLUSH_WAIT)) {
+            LOG.warn("stops before the newest commits are archived");
+        }
+    }
+
     @Override
     public synchronized void close() {
         isClosed = true;
         var running = workers;
         try {
+            flush();
             for (var thread : running == null ? List.<ArchiveThread>of() : running.threads) {
                 thread.stop();
             }

@@ -177,6 +177,19 @@ final class BackupScheduler {
         // After a failure the members take turns, the leader last.
         int next = same.isEmpty() ? 0 : followers.indexOf(same.get()) + (hasFailed ? 1 : 0);
         var chosen = next < followers.size() ? followers.get(next) : self;
+        // A follower that is busy for a moment is still the better choice.
+        boolean isBest =
+                same.isPresent()
+                        || (!followers.isEmpty()
+                                && (last.member().isEmpty()
+                                        || last.member().equals(self.toString())));
+        if (!isBest
+                && !hasFailed
+                && gateway.membership().members().size() > 1
+                && ++missedChecks < MISSED_CHECKS_MAX) {
+            pausedUntilNanos = System.nanoTime() + PAUSE_NANOS;
+            return;
+        }
         long request = gateway.store().position().index();
         missedChecks = 0;
         state.update(

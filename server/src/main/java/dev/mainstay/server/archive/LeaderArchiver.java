@@ -8,6 +8,11 @@ import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.gateway.Gateway;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +38,10 @@ final class LeaderArchiver implements ArchiveTask {
     private int failuresInARow;
     private long retryNanos = System.nanoTime();
 
+    /// Set by the thread that stops the node, and completed with whether the log is archived.
+    private final AtomicReference<@Nullable CompletableFuture<Boolean>> flushRequest =
+            new AtomicReference<>();
+
     private record Connection(Timeline timeline, LogShipper shipper, BackupScheduler scheduler) {}
 
     LeaderArchiver(Gateway gateway, ReplicatedLog log, ArchiveState state, ArchiveAccess access) {
@@ -43,8 +52,34 @@ final class LeaderArchiver implements ArchiveTask {
         pruner = new ArchivePruner(state);
     }
 
+    /// Has the task archive what is committed, and returns whether it did so in time. Any thread.
+    boolean flush(Duration timeout) throws InterruptedException {
+        var request = new CompletableFuture<Boolean>();
+        flushRequest.set(request);
+        try {
+            return request.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException _) {
+            return false;
+        }
+    }
+
+    private void serveFlush(TransferMonitor monitor) throws IOException {
+        var request = flushRequest.getAndSet(null);
+        try {
+            if (request != null && connection != null) {
+                connection.shipper.shipRest(monitor);
+                request.complete(true);
+            }
+        } finally {
+            if (request != null) {
+                request.complete(false);
+            }
+        }
+    }
+
     @Override
     public void step(ArchiveSettings settings, TransferMonitor monitor) throws IOException {
+        serveFlush(monitor);
         long leading = gateway.isDiverged() ? 0 : gateway.leadingTerm();
         if (leading != term || !settings.equals(lastSettings)) {
             disconnect();

@@ -81,11 +81,7 @@ final class LogShipper {
         state.proveLeadership(term);
         timeline.checkAccess();
         var end = StateDigest.of(gateway.store());
-        var points = state.pendingPoints();
-        for (var point : points) {
-            timeline.touch(new RestorePoint(point.lsn(), timeline.hashOf(point.name())).name());
-            monitor.transferred(0);
-        }
+        var points = shipPoints(monitor);
         archivedLsn = end.position().lsn();
         try {
             if (end.position().index() > archivedIndex) {
@@ -101,6 +97,34 @@ final class LogShipper {
             state.remove(point);
         }
         return true;
+    }
+
+    /// Archives what is committed without asking the other members, which may have stopped.
+    void shipRest(TransferMonitor monitor) throws IOException {
+        var end = StateDigest.of(gateway.store());
+        if (end.position().index() > archivedIndex) {
+            timeline.checkAccess();
+            var _ = shipPoints(monitor);
+            archivedIndex =
+                    timeline.writeSegment(
+                                    log.entries(),
+                                    archivedIndex,
+                                    end,
+                                    end.position().micros(),
+                                    _ -> monitor.transferred(0))
+                            .last();
+        }
+    }
+
+    /// Archives the pending restore points, which must be there before the segment that has their
+    /// LSN.
+    private List<ArchiveState.PendingPoint> shipPoints(TransferMonitor monitor) throws IOException {
+        var points = state.pendingPoints();
+        for (var point : points) {
+            timeline.touch(new RestorePoint(point.lsn(), timeline.hashOf(point.name())).name());
+            monitor.transferred(0);
+        }
+        return points;
     }
 
     private boolean isDue(ArchiveSettings settings) throws IOException {

@@ -37,6 +37,7 @@ final class MemberArchiver implements ArchiveTask {
     private volatile long triedGapAfter = ArchiveStatus.NO_GAP;
 
     private long checkedNanos;
+    private long seenGapAfter = ArchiveStatus.NO_GAP;
 
     MemberArchiver(Gateway gateway, ReplicatedLog log, ArchiveState state, NodeConfig config) {
         this.gateway = gateway;
@@ -99,10 +100,13 @@ final class MemberArchiver implements ArchiveTask {
         }
         boolean isNew = !report.timeline().equals(status.timeline());
         report = report(status.timeline());
-        boolean hasWork = isAsked(status) || hasGap(status);
+        // A new request proves that the leader reaches the archive, so it is worth a try at once.
+        boolean hasWork =
+                isAsked(status) || (hasGap(status) && status.log().gapAfter() != seenGapAfter);
+        seenGapAfter = status.log().gapAfter();
         boolean isWell = report.problem().isEmpty();
         var period = settings.timeoutAtMost(isWell ? CHECK_PERIOD_MAX : RETRY_PERIOD_MAX);
-        if (isNew || (hasWork && isWell) || System.nanoTime() - checkedNanos >= period.toNanos()) {
+        if (isNew || hasWork || System.nanoTime() - checkedNanos >= period.toNanos()) {
             work(status, monitor);
             checkedNanos = System.nanoTime();
         }

@@ -74,7 +74,8 @@ final class RestoreCommand implements Callable<Integer> {
                 names = "--target-index",
                 paramLabel = "N",
                 description =
-                        "Restore up to and including this log index, as ha.verify() shows it.")
+                        "Restore up to and including this log index, as ha.verify_replicas() shows"
+                                + " it.")
         private long index;
 
         RecoveryTarget target() throws CommandFailure {

@@ -101,6 +101,12 @@ final class AlterSystem {
     /// Refuses parameters that ALTER SYSTEM cannot set. Of those with context SIGHUP, it can set
     /// `ha.*` and the cluster-wide ones.
     private static void checkChangeable(Setting setting, String name) {
+        if (Set.of("archive_mode", "archive_command", "archive_library").contains(setting.name())) {
+            throw SqlException.unsupported("ALTER SYSTEM SET " + setting.name())
+                    .withHint(
+                            "ALTER SYSTEM SET ha.archive = 'file:///directory' turns archiving"
+                                    + " on.");
+        }
         switch (setting.context()) {
             case USER, SUPERUSER -> {}
             case SIGHUP -> {

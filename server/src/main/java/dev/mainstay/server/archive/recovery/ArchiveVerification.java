@@ -12,7 +12,9 @@ import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.archive.timeline.TimelineListing;
 import dev.mainstay.statemachine.storage.StorageFailure;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -44,6 +46,7 @@ public final class ArchiveVerification {
                 throw new IOException(RecoveryPlan.describeLoss(timeline, lost));
             }
         }
+        checkEmptyFiles(listing);
         checkSegments(listing.segments());
         try {
             for (var window : listing.windows()) {
@@ -62,6 +65,20 @@ public final class ArchiveVerification {
             throw new IOException("cannot restore into " + image + ": " + e.getMessage(), e);
         } finally {
             DurableFiles.deleteTree(image);
+        }
+    }
+
+    private void checkEmptyFiles(TimelineListing listing) throws IOException {
+        var names = new ArrayList<String>();
+        timeline.restorePoints().forEach(point -> names.add(point.name()));
+        listing.gaps().forEach(gap -> names.add(gap.name()));
+        listing.idleMarks().forEach(mark -> names.add(mark.name()));
+        for (var name : names) {
+            try {
+                timeline.files().check(timeline.path(name), TransferMonitor.NONE);
+            } catch (NoSuchFileException _) {
+                // The running cluster has replaced or pruned the file.
+            }
         }
     }
 

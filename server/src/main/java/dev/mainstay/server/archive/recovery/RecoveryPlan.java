@@ -2,6 +2,7 @@ package dev.mainstay.server.archive.recovery;
 
 import dev.mainstay.server.archive.recovery.RecoveryTarget.Kind;
 import dev.mainstay.server.archive.store.ArchiveFiles;
+import dev.mainstay.server.archive.store.DamagedFileException;
 import dev.mainstay.server.archive.timeline.BaseBackup;
 import dev.mainstay.server.archive.timeline.LogPoint;
 import dev.mainstay.server.archive.timeline.LogSegment;
@@ -11,6 +12,7 @@ import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.archive.timeline.TimelineChoice;
 import dev.mainstay.server.archive.timeline.TimelineListing;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +38,7 @@ public record RecoveryPlan(
             throws IOException {
         var candidates = TimelineChoice.candidates(files, timelinePrefix);
         if (candidates.size() == 1) {
-            // With a wrong key, a restore point would seem to be missing.
-            candidates.getFirst().checkAccess();
+            requireKey(candidates.getFirst());
         }
         var plans = new ArrayList<RecoveryPlan>();
         for (var timeline : candidates) {
@@ -55,10 +56,13 @@ public record RecoveryPlan(
                     target
                             + problem
                             + TimelineChoice.describe(TimelineChoice.restorable(files))
-                            + losses(candidates));
+                            + losses(candidates)
+                            + "\n"
+                            + "A running cluster archives its newest commits at: SELECT"
+                            + " pg_switch_wal()");
         }
         var chosen = TimelineChoice.only(plans.stream().map(RecoveryPlan::timeline).toList());
-        chosen.checkAccess();
+
         var others =
                 TimelineChoice.restorable(files).stream()
                         .map(Timeline::name)
@@ -74,6 +78,15 @@ public record RecoveryPlan(
             plan.requireEndOfLog(progress);
         }
         return plan;
+    }
+
+    /// Throws if the key is wrong, with which a restore point would only seem to be missing.
+    private static void requireKey(Timeline timeline) throws IOException {
+        try {
+            timeline.checkAccess();
+        } catch (DamagedFileException | NoSuchFileException _) {
+            // A restore does not need this file, and the others show a wrong key too.
+        }
     }
 
     private static @Nullable RecoveryPlan within(

@@ -2,12 +2,14 @@ package dev.mainstay.server.archive.store;
 
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
+import com.github.luben.zstd.util.Native;
 import com.google.common.hash.Funnels;
 import com.google.common.hash.Hashing;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.sql.setting.ArchiveUrl;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -56,12 +58,26 @@ public final class ArchiveFiles implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
+        loadCompression();
         var key = access.keyFile() == null ? null : ArchiveKey.read(access.keyFile());
         var store =
                 parsed.bucket() == null
                         ? new DirectoryStore(Path.of(parsed.path()))
                         : S3Store.open(parsed.bucket(), parsed.path(), access, System.getenv());
         return new ArchiveFiles(parsed, store, key);
+    }
+
+    /// Loads Zstandard's native library, from the data directory if the temporary one is noexec.
+    private static void loadCompression() throws IOException {
+        try {
+            try {
+                Native.load();
+            } catch (LinkageError _) {
+                Native.load(new File(System.getProperty("mainstay.native.fallback", ".")));
+            }
+        } catch (LinkageError e) {
+            throw new IOException("cannot load Zstandard's native code: " + e.getMessage(), e);
+        }
     }
 
     public String url() {

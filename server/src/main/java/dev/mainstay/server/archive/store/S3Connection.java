@@ -28,7 +28,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 /// otherwise ask the instance metadata address for them.
 final class S3Connection {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(15);
 
     /// Also bounds a request whose peer has stopped reading, which no socket timeout notices.
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(5);

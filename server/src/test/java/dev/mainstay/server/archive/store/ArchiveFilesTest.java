@@ -1,0 +1,125 @@
+package dev.mainstay.server.archive.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.server.config.ArchiveAccess;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ArchiveFilesTest {
+    private static final byte[] TEXT = "a secret row, ".repeat(20).getBytes(StandardCharsets.UTF_8);
+
+    @TempDir private Path folder;
+
+    private ArchiveFiles open(@Nullable String key) throws IOException {
+        var file =
+                key == null
+                        ? null
+                        : Files.writeString(folder.resolve("key"), key.repeat(32) + "\n");
+        return ArchiveFiles.open(
+                "file://" + folder + "/archive",
+                new ArchiveAccess(file, false, null, null, null, null));
+    }
+
+    static byte[] read(ArchiveFiles files, String name) throws IOException {
+        try (var in = files.read(name, TransferMonitor.NONE)) {
+            return in.readAllBytes();
+        }
+    }
+
+    static byte[] random(int bytes) {
+        var content = new byte[bytes];
+        new Random(bytes).nextBytes(content);
+        return content;
+    }
+
+    @Test
+    void filesOfAnySize_comeBack_withAndWithoutAKey() throws IOException {
+        for (var key : Arrays.asList(null, "k")) {
+            for (int size :
+                    List.of(0, 1, ChunkOutput.CHUNK_BYTES, 5 * ChunkOutput.CHUNK_BYTES + 7)) {
+                var files = open(key);
+                files.write("t/f", out -> out.write(random(size)));
+
+                assertThat(read(files, "t/f")).isEqualTo(random(size));
+            }
+        }
+    }
+
+    @Test
+    void everyChangedByte_everyCut_andANewName_areNoticed() throws IOException {
+        for (var key : Arrays.asList(null, "k")) {
+            var files = open(key);
+            files.write("t/f", out -> out.write(TEXT));
+            var path = folder.resolve("archive/t/f");
+            var stored = Files.readAllBytes(path);
+            assertThat(stored.length).as("compressed").isLessThan(TEXT.length / 2);
+            var variants = new ArrayList<byte[]>();
+            for (int i = 0; i < stored.length; i++) {
+                var changed = stored.clone();
+                changed[i] ^= (byte) 0x80;
+                variants.add(changed);
+                variants.add(Arrays.copyOf(stored, i));
+            }
+            variants.add(Arrays.copyOf(stored, stored.length + 1));
+            for (var variant : variants) {
+                Files.write(path, variant);
+                assertThatThrownBy(() -> files.check("t/f", TransferMonitor.NONE))
+                        .isInstanceOf(DamagedFileException.class)
+                        .hasMessageContaining(path.toString());
+            }
+            Files.write(folder.resolve("archive/t/g"), stored);
+            assertThatThrownBy(() -> read(files, "t/g")).isInstanceOf(DamagedFileException.class);
+        }
+    }
+
+    @Test
+    void anEncryptedFile_revealsNothing_andNeedsItsKey() throws IOException {
+        open("k").write("t/secret", out -> out.write(TEXT));
+        open(null).write("t/plain", out -> out.write(TEXT));
+
+        assertThat(Files.readString(folder.resolve("archive/t/plain"), StandardCharsets.ISO_8859_1))
+                .contains("secret row");
+        assertThat(
+                        Files.readString(
+                                folder.resolve("archive/t/secret"), StandardCharsets.ISO_8859_1))
+                .doesNotContain("secret row");
+        assertThat(open("k").nameOf(out -> out.write(TEXT)))
+                .isNotEqualTo(open(null).nameOf(out -> out.write(TEXT)));
+        assertThatThrownBy(() -> read(open(null), "t/secret"))
+                .hasMessageContaining("archive.key_file is not set");
+        assertThatThrownBy(() -> read(open("other"), "t/secret"))
+                .hasMessageContaining("another key");
+        assertThatThrownBy(() -> read(open("k"), "t/plain"))
+                .hasMessageContaining("is not encrypted");
+        assertThatThrownBy(() -> open("")).hasMessageContaining("fewer than 32 characters");
+    }
+
+    @Test
+    void aWriterThatFails_leavesNothing() throws IOException {
+        var files = open(null);
+
+        assertThatThrownBy(() ->
+                        files.write(
+                                "t/log/f",
+                                out -> {
+                                    out.write(random(1 << 20));
+                                    throw new IOException("the log is gone");
+                                }))
+                .hasMessage("the log is gone");
+
+        try (var left = Files.walk(folder.resolve("archive"))) {
+            assertThat(left.filter(Files::isRegularFile)).isEmpty();
+        }
+    }
+}
