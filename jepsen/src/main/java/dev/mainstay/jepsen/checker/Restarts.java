@@ -25,7 +25,8 @@ final class Restarts {
                     "flap",
                     "clock",
                     "slow",
-                    "transfer");
+                    "transfer",
+                    "archive");
 
     private final List<Op> faults;
 

@@ -55,16 +55,22 @@ public final class KeyValues implements AutoCloseable {
 
     /// Visits every entry under a prefix in key order, at a single revision.
     public void forEach(String prefix, Consumer<KeyValue> entry) {
-        forEach(ByteString.copyFromUtf8(prefix), ByteString.copyFromUtf8(after(prefix)), entry);
+        forEach(
+                ByteString.copyFromUtf8(prefix),
+                ByteString.copyFromUtf8(after(prefix)),
+                false,
+                entry);
     }
 
-    /// Visits all entries in key order, at a single revision.
+    /// Visits all entries in key order, at a single revision of the node's own state, which a
+    /// replica serves too.
     public void forEach(Consumer<KeyValue> entry) {
         // A zero byte as the range's end means no upper bound.
-        forEach(ZERO, ZERO, entry);
+        forEach(ZERO, ZERO, true, entry);
     }
 
-    private void forEach(ByteString first, ByteString end, Consumer<KeyValue> entry) {
+    private void forEach(
+            ByteString first, ByteString end, boolean isLocal, Consumer<KeyValue> entry) {
         var from = first;
         var revision = 0L;
         while (true) {
@@ -74,6 +80,7 @@ public final class KeyValues implements AutoCloseable {
                                             .setKey(from)
                                             .setRangeEnd(end)
                                             .setLimit(PAGE)
+                                            .setSerializable(isLocal)
                                             .setRevision(revision)
                                             .build());
             page.getKvsList().forEach(entry);

@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.nemesis;
 
+import dev.mainstay.jepsen.cluster.ArchiveFolder;
 import dev.mainstay.jepsen.cluster.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,6 +17,18 @@ public interface Arena extends AutoCloseable {
     /// Returns the number of node slots. A node may be down, or replaced by a new member in the
     /// same slot.
     int size();
+
+    /// Returns the number of voters, which have the first slots. The other nodes are cascading
+    /// replicas, and count for no majority.
+    default int voters() {
+        return size();
+    }
+
+    /// Returns the node that a cascading replica was told to follow. The replicas form a chain
+    /// behind the last voter.
+    default int upstream(int replica) {
+        return replica - 1;
+    }
 
     /// Returns the node's client address as `host:port`. Client connections are never cut, delayed
     /// or made lossy.
@@ -66,6 +79,11 @@ public interface Arena extends AutoCloseable {
 
     /// Returns the controls for wall clocks; empty if this arena has none.
     Optional<Clocks> clocks();
+
+    /// Returns the folder of the cluster's archive; empty if the cluster does not archive.
+    default Optional<ArchiveFolder> archive() {
+        return Optional.empty();
+    }
 
     @Override
     void close() throws IOException;

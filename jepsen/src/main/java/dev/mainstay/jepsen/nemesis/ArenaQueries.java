@@ -18,19 +18,40 @@ final class ArenaQueries {
 
     private ArenaQueries() {}
 
-    /// Waits for a leader and returns it. After a timeout, returns any running node.
+    /// Waits for a leader and returns it. After a timeout, returns any running voter.
     static int leader(Arena arena, RandomGenerator random) throws InterruptedException {
         var found = new ArrayList<Integer>();
         if (await(ELECTION, () -> arena.leader().map(found::add).orElse(false))) {
             return found.getFirst();
         }
-        return any(awake(arena), random);
+        return any(voters(arena, awake(arena)), random);
     }
 
     /// Returns a random running node other than the leader.
     static int follower(Arena arena, RandomGenerator random) throws InterruptedException {
         var leader = leader(arena, random);
         return any(awake(arena).stream().filter(node -> node != leader).toList(), random);
+    }
+
+    /// Returns a random running voter other than the leader.
+    static int votingFollower(Arena arena, RandomGenerator random) throws InterruptedException {
+        var leader = leader(arena, random);
+        return any(voters(arena, awake(arena)).stream().filter(n -> n != leader).toList(), random);
+    }
+
+    /// Returns a random cascading replica.
+    static int replica(Arena arena, RandomGenerator random) {
+        return random.nextInt(arena.voters(), arena.size());
+    }
+
+    /// Returns the obstacle of a fault that needs a cascading replica.
+    static Optional<String> noReplicas(Arena arena) {
+        return arena.voters() < arena.size() ? Optional.empty() : Optional.of("needs --cascading");
+    }
+
+    /// Returns the voters among `nodes`, in the same order.
+    static List<Integer> voters(Arena arena, List<Integer> nodes) {
+        return nodes.stream().filter(node -> node < arena.voters()).toList();
     }
 
     /// Returns the nodes that are running and not paused. A fault on any other node would leave no

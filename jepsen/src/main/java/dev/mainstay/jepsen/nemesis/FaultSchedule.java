@@ -110,7 +110,7 @@ public final class FaultSchedule {
                 left.put(Nemeses.name(nemesis), obstacle.get());
             }
         }
-        this.planner = new FaultRound.Planner(able, pace, arena.size(), seed);
+        this.planner = new FaultRound.Planner(able, pace, arena.voters(), seed);
     }
 
     /// Injects faults for this long, and then heals the last of them.
@@ -187,7 +187,7 @@ public final class FaultSchedule {
     /// Returns true if another fault may keep this fault's targets down or paused, so that this
     /// fault leaves no evidence.
     private boolean isHidden(Open fault) {
-        return fault.nemesis().takes(arena.size()) > 0
+        return fault.nemesis().takes(arena.voters()) > 0
                 && open.stream()
                         .filter(other -> !other.equals(fault) && isOnProcesses(other))
                         .anyMatch(other -> hitsAllOf(fault, other));

@@ -26,6 +26,18 @@ final class Kills {
                                 kill(arena, List.of(ArenaQueries.follower(arena, random)))),
                 CompositeNemesis.of(
                                 FAMILY,
+                                "upstream",
+                                "kill -9 of a cascading replica's upstream",
+                                (arena, random) ->
+                                        kill(
+                                                arena,
+                                                List.of(
+                                                        arena.upstream(
+                                                                ArenaQueries.replica(
+                                                                        arena, random)))))
+                        .unless(ArenaQueries::noReplicas),
+                CompositeNemesis.of(
+                                FAMILY,
                                 "all",
                                 "kill -9 of all nodes at once",
                                 (arena, _) -> kill(arena, ArenaQueries.running(arena)))

@@ -62,10 +62,13 @@ final class LeaderTransfers {
         return granted;
     }
 
-    /// Returns a running follower, preferably other than `refused`; -1 if there is none.
+    /// Returns a running voter that follows, preferably other than `refused`; -1 if there is none.
     private static int target(Arena arena, int refused, RandomGenerator random) {
         int leader = arena.leader().orElse(-1);
-        var others = ArenaQueries.running(arena).stream().filter(node -> node != leader).toList();
+        var others =
+                ArenaQueries.voters(arena, ArenaQueries.running(arena)).stream()
+                        .filter(node -> node != leader)
+                        .toList();
         var better = others.stream().filter(node -> node != refused).toList();
         return others.isEmpty() ? -1 : ArenaQueries.any(better.isEmpty() ? others : better, random);
     }

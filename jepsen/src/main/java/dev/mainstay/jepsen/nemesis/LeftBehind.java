@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,6 +27,7 @@ final class LeftBehind {
     // The dead node may hold entries that nobody had applied yet.
     private static final int UNCOMMITTED_MAX = 20;
     private static final String INSTALLED = "adopted a checkpoint";
+    private static final String COPIED = "takes a copy of the data";
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-\\d+)?");
     // The writes are small, because a purge depends on the number of entries, and every written
     // byte stays in the history and enlarges the checkpoint.
@@ -43,18 +43,31 @@ final class LeftBehind {
                                 "left-behind",
                                 "install",
                                 "a follower is away until only a checkpoint brings it back",
-                                LeftBehind::begin)
-                        .taking(CompositeNemesis::minority));
+                                (arena, random) ->
+                                        begin(
+                                                arena,
+                                                ArenaQueries.votingFollower(arena, random),
+                                                INSTALLED))
+                        .taking(CompositeNemesis::minority),
+                CompositeNemesis.of(
+                                "left-behind",
+                                "replica",
+                                "a cascading replica is away until only a copy brings it back",
+                                // The first replica follows only voters, whose logs this fault can
+                                // see.
+                                (arena, _) -> begin(arena, arena.voters(), COPIED))
+                        .taking(CompositeNemesis::minority)
+                        .unless(ArenaQueries::noReplicas));
     }
 
-    private static Fault begin(Arena arena, RandomGenerator random)
+    /// @param words what the node logs when it has to fetch the whole state
+    private static Fault begin(Arena arena, int node, String words)
             throws IOException, InterruptedException {
-        int node = ArenaQueries.follower(arena, random);
         arena.kill(node);
         // Reads the index after the kill, because under load the node advances by thousands of
         // entries meanwhile.
         var last = lastIndex(arena) + UNCOMMITTED_MAX;
-        var installs = installs(arena, node);
+        var installs = installs(arena, node, words);
         var meanwhile = BackgroundFault.start(_ -> push(arena, node, last));
         return new CompositeFault(
                 List.of(node),
@@ -63,14 +76,15 @@ final class LeftBehind {
                     var first = meanwhile.end(PURGE.plusSeconds(10));
                     arena.start(node);
                     var isInstalled =
-                            ArenaQueries.await(INSTALL, () -> installs(arena, node) > installs);
+                            ArenaQueries.await(
+                                    INSTALL, () -> installs(arena, node, words) > installs);
                     return new Fault.Evidence(
                             isInstalled,
                             "logs begin at %d, %s"
                                     .formatted(
                                             first,
                                             isInstalled
-                                                    ? "the journal says: " + INSTALLED
+                                                    ? "the journal says: " + words
                                                     : "no checkpoint was adopted"));
                 });
     }
@@ -94,7 +108,7 @@ final class LeftBehind {
         return found.get();
     }
 
-    /// Writes until every running node has purged the entries that `away` needs after `last`.
+    /// Writes until every running voter has purged the entries that `away` needs after `last`.
     /// Returns the first index of their logs.
     private static long push(Arena arena, int away, long last) throws IOException {
         var deadline = System.nanoTime() + PURGE.toNanos();
@@ -129,9 +143,9 @@ final class LeftBehind {
         }
     }
 
-    /// Returns the lowest log index on any running node other than `away`.
+    /// Returns the lowest log index on any running voter other than `away`.
     private static long firstIndex(Arena arena, int away) {
-        return ArenaQueries.running(arena).stream()
+        return ArenaQueries.voters(arena, ArenaQueries.running(arena)).stream()
                 .filter(node -> node != away)
                 .mapToLong(node -> firstIndex(arena.directory(node)))
                 .min()
@@ -151,9 +165,9 @@ final class LeftBehind {
         }
     }
 
-    private static long installs(Arena arena, int node) {
+    private static long installs(Arena arena, int node, String words) {
         try (var lines = Files.lines(arena.journal(node))) {
-            return lines.filter(line -> line.contains(INSTALLED)).count();
+            return lines.filter(line -> line.contains(words)).count();
         } catch (IOException | UncheckedIOException e) {
             return 0;
         }

@@ -15,7 +15,7 @@ public final class Nemeses {
         this.all = List.copyOf(all);
     }
 
-    /// Returns all built-in nemeses, which act on processes, links, disks and clocks.
+    /// Returns all built-in nemeses, which act on processes, links, disks, clocks and the archive.
     public static Nemeses standard() {
         return new Nemeses(
                 Stream.of(
@@ -28,7 +28,8 @@ public final class Nemeses {
                                 LeftBehind.all(),
                                 DiskFaults.all(),
                                 PowerLosses.all(),
-                                ClockFaults.all())
+                                ClockFaults.all(),
+                                ArchiveOutages.all())
                         .flatMap(List::stream)
                         .toList());
     }

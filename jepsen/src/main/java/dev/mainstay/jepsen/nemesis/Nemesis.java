@@ -17,8 +17,8 @@ public interface Nemesis {
     /// Returns a one-line description for `--list`.
     String about();
 
-    /// Returns how many of `nodes` this fault may take out of service at once. Two overlapping
-    /// faults together take only a minority; a fault that takes more runs alone.
+    /// Returns how many of `nodes` voters this fault may take out of service at once. Two
+    /// overlapping faults together take only a minority; a fault that takes more runs alone.
     default int takes(int nodes) {
         return 1;
     }

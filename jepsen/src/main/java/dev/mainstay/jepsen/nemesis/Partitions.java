@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.nemesis;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +61,11 @@ final class Partitions {
                                     List.of(leader),
                                     "nobody hears n%d, the leader".formatted(leader));
                         }),
+                partition(
+                                "upstream",
+                                "a cascading replica and its upstream do not reach each other",
+                                Partitions::upstream)
+                        .unless(ArenaQueries::noReplicas),
                 partition("ring", "every node reaches its two neighbours only", Partitions::ring)
                         .unless(Partitions::tooFewNodes),
                 partition("bridge", "two halves that have one node in common", Partitions::bridge)
@@ -76,15 +82,21 @@ final class Partitions {
     }
 
     private static Optional<String> tooFewNodes(Arena arena) {
-        return arena.size() < FOR_RINGS
+        return arena.voters() < FOR_RINGS
                 ? Optional.of("needs %d nodes".formatted(FOR_RINGS))
                 : LinkFaults.noLinks(arena);
     }
 
     private static Fault minority(Arena arena, RandomGenerator random) throws IOException {
         var few =
-                ArenaQueries.shuffled(arena, random)
-                        .subList(0, CompositeNemesis.minority(arena.size()));
+                new ArrayList<>(
+                        shuffledVoters(arena, random)
+                                .subList(0, CompositeNemesis.minority(arena.voters())));
+        for (var replica = arena.voters(); replica < arena.size(); replica++) {
+            if (random.nextBoolean()) {
+                few.add(replica);
+            }
+        }
         return cut(
                 arena,
                 LinkEnds.where(arena.size(), (from, to) -> few.contains(from) != few.contains(to)),
@@ -92,13 +104,27 @@ final class Partitions {
                 ArenaQueries.names(few) + " and the others do not reach each other");
     }
 
+    private static List<Integer> shuffledVoters(Arena arena, RandomGenerator random) {
+        return new ArrayList<>(ArenaQueries.voters(arena, ArenaQueries.shuffled(arena, random)));
+    }
+
+    private static Fault upstream(Arena arena, RandomGenerator random) throws IOException {
+        int replica = ArenaQueries.replica(arena, random);
+        int upstream = arena.upstream(replica);
+        return cut(
+                arena,
+                List.of(new LinkEnds(replica, upstream), new LinkEnds(upstream, replica)),
+                List.of(replica),
+                "n%d and n%d, its upstream, do not reach each other".formatted(replica, upstream));
+    }
+
     private static Fault ring(Arena arena, RandomGenerator random) throws IOException {
-        var order = ArenaQueries.shuffled(arena, random);
+        var order = shuffledVoters(arena, random);
         var last = order.size() - 1;
         return cut(
                 arena,
                 LinkEnds.where(
-                        arena.size(),
+                        arena.voters(),
                         (from, to) -> {
                             var apart = Math.abs(order.indexOf(from) - order.indexOf(to));
                             return apart != 1 && apart != last;
@@ -110,7 +136,7 @@ final class Partitions {
     private static Fault bridge(Arena arena, RandomGenerator random)
             throws IOException, InterruptedException {
         int leader = ArenaQueries.leader(arena, random);
-        var order = ArenaQueries.shuffled(arena, random);
+        var order = shuffledVoters(arena, random);
         // The leader must not be the bridge: it would reach every node, and followers do not talk
         // to each other.
         Collections.swap(order, 0, order.indexOf(leader));
@@ -118,7 +144,7 @@ final class Partitions {
         return cut(
                 arena,
                 LinkEnds.where(
-                        arena.size(),
+                        arena.voters(),
                         (from, to) ->
                                 (order.indexOf(from) - middle) * (order.indexOf(to) - middle) < 0),
                 order,
@@ -132,7 +158,9 @@ final class Partitions {
     private static Fault random(Arena arena, RandomGenerator random)
             throws IOException, InterruptedException {
         int leader = ArenaQueries.leader(arena, random);
-        int follower = ArenaQueries.any(ArenaQueries.allBut(arena, leader), random);
+        int follower =
+                ArenaQueries.any(
+                        ArenaQueries.voters(arena, ArenaQueries.allBut(arena, leader)), random);
         // Always cuts one link that certainly carries traffic, so that there is evidence.
         var sure = new LinkEnds(leader, follower);
         var wires =

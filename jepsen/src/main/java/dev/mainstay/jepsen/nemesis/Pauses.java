@@ -25,7 +25,17 @@ final class Pauses {
                         FAMILY,
                         "follower",
                         "SIGSTOP of a follower",
-                        (arena, random) -> pause(arena, ArenaQueries.follower(arena, random))));
+                        (arena, random) -> pause(arena, ArenaQueries.follower(arena, random))),
+                CompositeNemesis.of(
+                                FAMILY,
+                                "upstream",
+                                "SIGSTOP of a cascading replica's upstream",
+                                (arena, random) ->
+                                        pause(
+                                                arena,
+                                                arena.upstream(
+                                                        ArenaQueries.replica(arena, random))))
+                        .unless(ArenaQueries::noReplicas));
     }
 
     private static Fault pause(Arena arena, int node) throws IOException, InterruptedException {

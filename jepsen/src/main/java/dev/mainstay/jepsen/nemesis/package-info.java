@@ -5,7 +5,8 @@
 /// - Scheduling: [Nemeses], [FaultRound], [FaultPace], [Repair].
 /// - Process faults: [Kills], [Pauses], [PowerLosses], [LeftBehind], [OperatorFaults],
 ///   [LeaderTransfers].
-/// - Network and device faults: [Partitions], [LinkFaults], [DiskFaults], [ClockFaults].
+/// - Network and device faults: [Partitions], [LinkFaults], [DiskFaults], [ClockFaults],
+///   [ArchiveOutages].
 @NullMarked
 package dev.mainstay.jepsen.nemesis;
 

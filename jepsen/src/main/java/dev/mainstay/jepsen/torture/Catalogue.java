@@ -15,7 +15,7 @@ final class Catalogue {
         this.out = out;
     }
 
-    void print(int nodes) throws IOException, Refused {
+    void print(int nodes, int cascading) throws IOException, Refused {
         out.println("workloads:");
         for (var name : Workloads.names()) {
             line(name, Workloads.named(name).about());
@@ -24,7 +24,7 @@ final class Catalogue {
         out.println("nemeses:");
         var emulation = DryRunArena.withoutEmulation();
         for (var nemesis : Nemeses.standard().all()) {
-            var obstacle = DryRunArena.obstacle(nemesis, nodes);
+            var obstacle = DryRunArena.obstacle(nemesis, nodes, cascading);
             line(
                     Nemeses.name(nemesis),
                     nemesis.about() + obstacle.map(why -> " [not here: " + why + "]").orElse(""));

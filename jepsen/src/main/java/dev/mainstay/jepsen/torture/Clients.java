@@ -3,6 +3,7 @@ package dev.mainstay.jepsen.torture;
 import dev.mainstay.client.Database;
 import dev.mainstay.client.Mainstay;
 import dev.mainstay.jepsen.history.Recorder;
+import dev.mainstay.jepsen.nemesis.Arena;
 import dev.mainstay.jepsen.workload.WorkloadTarget;
 import java.time.Duration;
 import java.util.List;
@@ -36,9 +37,19 @@ final class Clients implements AutoCloseable {
         return new Clients(endpoints, database, call);
     }
 
-    WorkloadTarget site(Recorder recorder, long seed, String prefix) {
+    WorkloadTarget site(Recorder recorder, RunPlan plan, Arena arena) {
         var pinned = endpoints.stream().map(database::pinned).toList();
-        return new WorkloadTarget(endpoints, database, pinned, recorder, seed, prefix, call);
+        return new WorkloadTarget(
+                endpoints,
+                arena.voters(),
+                database,
+                pinned,
+                recorder,
+                plan.seed(),
+                plan.prefix(),
+                call,
+                plan.timing().total(),
+                arena.archive());
     }
 
     Database database() {

@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.torture;
 
+import dev.mainstay.jepsen.cluster.ArchiveFolder;
 import dev.mainstay.jepsen.disk.EmulatedDevices;
 import dev.mainstay.jepsen.nemesis.Arena;
 import dev.mainstay.jepsen.nemesis.Clocks;
@@ -7,6 +8,7 @@ import dev.mainstay.jepsen.nemesis.Disks;
 import dev.mainstay.jepsen.nemesis.Links;
 import dev.mainstay.jepsen.nemesis.Nemesis;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /// Stands in for the cluster that could be started on this machine, so that nemeses can report
@@ -15,8 +17,8 @@ final class DryRunArena {
 
     private DryRunArena() {}
 
-    static Optional<String> obstacle(Nemesis nemesis, int nodes) {
-        return nemesis.obstacle(of(nodes, EmulatedDevices.obstacle().isEmpty()));
+    static Optional<String> obstacle(Nemesis nemesis, int nodes, int cascading) {
+        return nemesis.obstacle(of(nodes, cascading, EmulatedDevices.obstacle().isEmpty()));
     }
 
     /// Returns the reason why disks and clocks cannot be emulated, or empty if they can.
@@ -24,12 +26,14 @@ final class DryRunArena {
         return EmulatedDevices.obstacle();
     }
 
-    private static Arena of(int nodes, boolean hasEmulation) {
+    private static Arena of(int nodes, int cascading, boolean hasEmulation) {
         return imagined(
                 Arena.class,
                 method ->
                         switch (method) {
-                            case "size" -> nodes;
+                            case "size" -> nodes + cascading;
+                            case "voters" -> nodes;
+                            case "archive" -> Optional.of(new ArchiveFolder(Path.of("archive")));
                             case "hasProcesses" -> true;
                             case "links" ->
                                     Optional.of(imagined(Links.class, DryRunArena::nothing));

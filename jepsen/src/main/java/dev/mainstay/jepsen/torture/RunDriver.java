@@ -120,7 +120,7 @@ final class RunDriver {
         try (var writer = new HistoryWriter(folder.resolve(HistoryFile.NAME));
                 var clients = Clients.connect(endpoints(), task.timing().call())) {
             var recorder = Recorder.forgetful(writer.andThen(tally));
-            var site = clients.site(recorder, task.seed(), task.prefix());
+            var site = clients.site(recorder, task, arena);
             try (var looking =
                     new NodeMonitor(arena, recorder, tally, folder.resolve(RunFiles.SIGHTINGS))) {
                 monitor = looking;

@@ -15,6 +15,8 @@ import java.util.TreeMap;
 ///
 /// @param nemeses the names of families or of single nemeses
 /// @param pace the name of the [FaultPace]
+/// @param nodes the number of voters
+/// @param cascading the number of cascading replicas
 /// @param endpoints the addresses of a user's cluster; empty for a disposable cluster
 /// @param settings the nodes' settings
 /// @param folder the run's folder
@@ -25,6 +27,7 @@ record RunOptions(
         String pace,
         long seed,
         int nodes,
+        int cascading,
         List<String> endpoints,
         Wires wires,
         Optional<Mutant> mutant,
@@ -56,6 +59,9 @@ record RunOptions(
         words.add("--nemesis " + (nemeses.isEmpty() ? "none" : String.join(",", nemeses)));
         if (isOwnCluster()) {
             words.add("--nodes " + nodes);
+            if (cascading > 0) {
+                words.add("--cascading " + cascading);
+            }
             words.add("--mode " + modeName());
         } else {
             words.add("--endpoints " + String.join(",", endpoints));

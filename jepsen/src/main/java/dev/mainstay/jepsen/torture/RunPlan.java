@@ -67,7 +67,7 @@ record RunPlan(
                     third.compareTo(RECOVERY_MAX) < 0 ? third : RECOVERY_MAX,
                     Duration.ofSeconds(30),
                     Duration.ofSeconds(5),
-                    Duration.ofSeconds(90),
+                    Duration.ofMinutes(3).plus(total.dividedBy(5)),
                     pace);
         }
 

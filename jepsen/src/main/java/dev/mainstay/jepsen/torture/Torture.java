@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.torture;
 
 import dev.mainstay.client.MainstayException;
+import dev.mainstay.jepsen.cluster.ArchiveFolder;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.arena.Capabilities;
 import dev.mainstay.jepsen.cluster.arena.LocalArena;
@@ -98,7 +99,11 @@ final class Torture {
     private RunDriver.Ran onThrowAway(List<Workload> workloads)
             throws IOException, InterruptedException, Refused {
         var plan = LocalArena.builder().nodes(options.nodes()).wires(options.wires());
+        plan.cascading(options.cascading());
         options.settings().forEach(plan::setting);
+        if (options.workloads().contains(Workloads.ARCHIVE)) {
+            plan.archive(ArchiveFolder.create(options.folder().resolve("archive")));
+        }
         if (DryRunArena.withoutEmulation().isEmpty()) {
             EmulatedDevices.under(plan, EmulatedDevices.Names.ORDERED);
         }
@@ -108,7 +113,7 @@ final class Torture {
             PlantedBugs.compile(options.mutant().get(), classes);
             plan.classPathPrefix(classes);
         }
-        out.println("starting %d nodes".formatted(options.nodes()));
+        out.println("starting %d nodes".formatted(nodes()));
         plan.ifItCannotStart(arena -> {
             var _ = Journals.keep(arena, options.folder());
         });
@@ -261,7 +266,9 @@ final class Torture {
     }
 
     private int nodes() {
-        return options.isOwnCluster() ? options.nodes() : options.endpoints().size();
+        return options.isOwnCluster()
+                ? options.nodes() + options.cascading()
+                : options.endpoints().size();
     }
 
     /// Rebuilds the product's jars if the sources have changed.

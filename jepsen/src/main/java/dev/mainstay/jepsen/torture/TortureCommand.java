@@ -89,6 +89,13 @@ final class TortureCommand implements Callable<Integer> {
     private @Nullable Integer nodes;
 
     @Option(
+            names = "--cascading",
+            paramLabel = "N",
+            description =
+                    "Adds a chain of cascading replicas behind the last node, 0 to 3 (default: 0).")
+    private int cascading;
+
+    @Option(
             names = "--mutant",
             paramLabel = "NAME",
             description = "Plants a deliberate bug that the run must find.")
@@ -144,7 +151,7 @@ final class TortureCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException, Refused {
         if (lists) {
-            new Catalogue(out).print(nodes == null ? 3 : nodes);
+            new Catalogue(out).print(nodes == null ? 3 : nodes, cascading);
             return 0;
         }
         if (checked != null) {
@@ -196,6 +203,7 @@ final class TortureCommand implements Callable<Integer> {
                 checkedPace(time),
                 number,
                 checkedNodes(),
+                checkedCascading(),
                 checkedEndpoints(),
                 wires(),
                 planted,
@@ -216,10 +224,19 @@ final class TortureCommand implements Callable<Integer> {
     private List<String> wishedWorkloads(Optional<Mutant> planted) throws Refused {
         var names = workloads;
         if (names == null) {
-            names = planted.map(Mutant::workloads).orElseGet(Workloads::defaults);
+            names =
+                    planted.map(Mutant::workloads)
+                            .orElseGet(
+                                    endpoints == null
+                                            ? Workloads::defaults
+                                            : Workloads::harmlessDefaults);
         }
         for (var name : names) {
-            var _ = workload(name);
+            if (workload(name).needsThrowAwayCluster() && endpoints != null) {
+                throw Refused.usage(
+                        "the workload %s needs a throw-away cluster: not with --endpoints"
+                                .formatted(name));
+            }
         }
         return names.stream().distinct().toList();
     }
@@ -289,13 +306,21 @@ final class TortureCommand implements Callable<Integer> {
         return wished;
     }
 
+    private int checkedCascading() throws Refused {
+        if (cascading < 0 || cascading > 3) {
+            throw Refused.usage("--cascading is 0 to 3, not " + cascading);
+        }
+        return cascading;
+    }
+
     private List<String> checkedEndpoints() throws Refused {
         if (endpoints == null) {
             return List.of();
         }
-        if (settings != null || nodes != null) {
+        if (settings != null || nodes != null || cascading != 0) {
             throw Refused.usage(
-                    "--set and --nodes are for a throw-away cluster: not with --endpoints");
+                    "--set, --nodes and --cascading are for a throw-away cluster: not with"
+                            + " --endpoints");
         }
         for (var endpoint : endpoints) {
             if (!endpoint.matches(".+:[0-9]{1,5}")) {

@@ -58,7 +58,11 @@ final class LeaseHolder {
         this.client = scope.client();
         this.random = scope.random(who);
         this.leases = leases;
-        this.nodes = scope.site().endpoints().stream().map(RawNode::new).toList();
+        this.nodes =
+                scope.site().endpoints().stream()
+                        .limit(scope.site().voters())
+                        .map(RawNode::new)
+                        .toList();
     }
 
     void step() throws InterruptedException {

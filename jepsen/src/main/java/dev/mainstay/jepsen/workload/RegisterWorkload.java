@@ -56,7 +56,7 @@ final class RegisterWorkload implements Workload {
     /// Creates a reader that uses the SDK for half of its reads, and etcd's API for the rest.
     private Worker reader(WorkloadScope scope, int node) {
         var client = scope.client();
-        var etcd = new EtcdRegisters(scope, client, node);
+        var etcd = new EtcdRegisters(scope, client, node % scope.site().voters());
         var random = scope.random(2 * node);
         return new SteppingWorker(
                 READS_PER_SECOND,
@@ -86,7 +86,7 @@ final class RegisterWorkload implements Workload {
             this.scope = scope;
             this.node = node;
             client = scope.client();
-            etcd = new EtcdRegisters(scope, client, node);
+            etcd = new EtcdRegisters(scope, client, node % scope.site().voters());
             random = scope.random(2 * node + 1);
         }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.workload;
 
 import dev.mainstay.client.CompactedException;
+import dev.mainstay.client.Database;
 import dev.mainstay.client.KeyRange;
 import dev.mainstay.client.KeyValue;
 import dev.mainstay.client.MainstayException;
@@ -21,10 +22,10 @@ final class SdkWatch implements WatchSource {
     private final long created;
     private long upTo;
 
-    SdkWatch(WorkloadScope scope, long start) throws InterruptedException {
+    SdkWatch(WorkloadScope scope, Database database, long start) throws InterruptedException {
         this.scope = scope;
         var options = WatchOptions.DEFAULT.startingAt(start).returningPrevious();
-        watch = scope.site().database().watch(KeyRange.prefix(scope.root()), options);
+        watch = database.watch(KeyRange.prefix(scope.root()), options);
         created = watch.token();
         upTo = created;
     }

@@ -80,6 +80,11 @@ final class SqlLink implements AutoCloseable {
         return to(site, node, STATEMENTS_ALONE, settings);
     }
 
+    /// Creates an autocommit link to a node of another cluster.
+    static SqlLink toAddress(WorkloadTarget site, String address) {
+        return new SqlLink(site, List.of(address), "any", STATEMENTS_ALONE);
+    }
+
     private static SqlLink to(WorkloadTarget site, int node, int isolation, String... settings) {
         return new SqlLink(site, List.of(site.sqlAddress(node)), "any", isolation, settings);
     }

@@ -107,8 +107,11 @@ final class WatchWorker {
 
     private WatchSource newSource(long start) throws InterruptedException {
         try {
+            if (node >= scope.site().voters()) {
+                return new SdkWatch(scope, scope.pinned(node), start);
+            }
             return node == ANY_NODE
-                    ? new SdkWatch(scope, start)
+                    ? new SdkWatch(scope, scope.site().database(), start)
                     : new RawWatch(scope, node, start, first == 0);
         } catch (CompactedException e) {
             next = e.compactRevision();

@@ -22,6 +22,12 @@ public interface Workload {
         return false;
     }
 
+    /// Returns whether the workload changes the cluster as a whole, and so never runs on a user's
+    /// own cluster.
+    default boolean needsThrowAwayCluster() {
+        return false;
+    }
+
     /// Returns a variant for a shared cluster, which does nothing that other users could notice.
     default Workload harmless() {
         return this;
@@ -34,7 +40,7 @@ public interface Workload {
     List<Worker> workers(WorkloadTarget site);
 
     /// Makes the final reads on every node after the last fault, and records them like other calls.
-    /// Must retry failed calls, and take at most a minute.
+    /// Must retry failed calls, and take at most a minute plus a tenth of the run.
     void finish(WorkloadTarget site) throws InterruptedException;
 
     List<Checker> checkers();

@@ -1,27 +1,37 @@
 package dev.mainstay.jepsen.workload;
 
 import dev.mainstay.client.Database;
+import dev.mainstay.jepsen.cluster.ArchiveFolder;
+import dev.mainstay.jepsen.cluster.NodeSql;
 import dev.mainstay.jepsen.history.Recorder;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// The cluster that a workload runs against, as its clients see it.
 ///
 /// @param endpoints `host:port` of every node's gRPC address; node k is called `nk` in histories
+/// @param voters how many of the first nodes vote. The others are cascading replicas, which serve
+///   SQL and the SDK, but refuse most of etcd's API, as etcd's learners do
 /// @param database uses any node, finds the leader, and retries
 /// @param pinned for each endpoint, a database that uses only that node
 /// @param recorder records the history
 /// @param seed the seed of all random choices
 /// @param prefix the prefix of every key, so that several runs can share a cluster
 /// @param callTimeout the time limit of a whole call
+/// @param length how long the workers are planned to run
+/// @param archive the folder to which the cluster may archive
 public record WorkloadTarget(
         List<String> endpoints,
+        int voters,
         Database database,
         List<Database> pinned,
         Recorder recorder,
         long seed,
         String prefix,
-        Duration callTimeout) {
+        Duration callTimeout,
+        Duration length,
+        Optional<ArchiveFolder> archive) {
 
     public WorkloadTarget {
         endpoints = List.copyOf(endpoints);
@@ -32,12 +42,9 @@ public record WorkloadTarget(
         return endpoints.size();
     }
 
-    /// Returns the node's SQL address, assuming the default layout: one port below its gRPC port.
+    /// Returns the node's SQL address.
     String sqlAddress(int node) {
-        var address = endpoints.get(node);
-        var colon = address.lastIndexOf(':');
-        return address.substring(0, colon + 1)
-                + (Integer.parseInt(address, colon + 1, address.length(), 10) - 1);
+        return NodeSql.address(endpoints.get(node));
     }
 
     public static String nodeName(int node) {

@@ -8,6 +8,9 @@ import java.util.function.Supplier;
 /// All workloads by name. Immutable.
 public final class Workloads {
 
+    /// The name of the workload that needs [WorkloadTarget#archive].
+    public static final String ARCHIVE = ArchiveWorkload.NAME;
+
     private static final Map<String, Supplier<Workload>> ALL = all();
 
     private Workloads() {}
@@ -32,6 +35,8 @@ public final class Workloads {
                         SqlIndexWorkload::new,
                         SqlCounterWorkload::new,
                         SqlReadsWorkload::new,
+                        LogicalWorkload::new,
+                        ArchiveWorkload::new,
                         () -> new SqlLargeWorkload(SqlLargeWorkload.Kind.LARGE),
                         () -> new SqlLargeWorkload(SqlLargeWorkload.Kind.LOAD))) {
             all.put(maker.get().name(), maker);
@@ -46,6 +51,11 @@ public final class Workloads {
     /// Returns the workloads of a run that names none.
     public static List<String> defaults() {
         return names().stream().filter(name -> !named(name).isHeavy()).toList();
+    }
+
+    /// Returns the workloads of a run on a user's own cluster that names none.
+    public static List<String> harmlessDefaults() {
+        return defaults().stream().filter(name -> !named(name).needsThrowAwayCluster()).toList();
     }
 
     /// Creates a workload for one run. Throws `IllegalArgumentException` for a name that is not in

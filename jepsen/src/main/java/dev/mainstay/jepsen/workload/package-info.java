@@ -5,6 +5,8 @@
 ///
 /// - Workloads: the classes named `…Workload`, listed in [Workloads]. Those named `…Tables` hold
 ///   their SQL.
+/// - Shared by [LogicalWorkload] and [ArchiveWorkload]: [GroupWriter]. The first has a
+///   [SlotConsumer] with a [PgOutputReader], the second ends with [ArchiveTrials].
 /// - Running: [WorkloadTarget], [WorkloadScope], [Worker], [RotatingKeys].
 /// - Recording: [RecordingClient], [ReplyEvents], [FailedCalls].
 /// - Connections without the SDK: [RawNode], [RawWatch], [SqlLink].

@@ -141,9 +141,14 @@ class FaultScheduleTest {
                 new FaultSchedule(arena, recorder, all, FaultPace.BRISK, 3, dream)
                         .run(Duration.ofMinutes(3));
 
-        assertThat(result.left()).containsOnlyKeys("partition/ring", "partition/bridge");
+        assertThat(result.left())
+                .containsOnlyKeys(
+                        "partition/ring",
+                        "partition/bridge",
+                        "kill/upstream",
+                        "partition/upstream");
         assertThat(result.faults().stream().map(FaultSchedule.Done::name).distinct())
-                .hasSize(all.size() - 2);
+                .hasSize(all.size() - 4);
         assertWhole();
     }
 

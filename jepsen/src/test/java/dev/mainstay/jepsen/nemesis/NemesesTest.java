@@ -19,7 +19,7 @@ class NemesesTest {
     @Test
     void aFamily_isAllItsKinds_andAKindIsItself() {
         assertThat(NEMESES.named(List.of("kill")).stream().map(Nemeses::name))
-                .containsExactly("kill/leader", "kill/follower", "kill/all");
+                .containsExactly("kill/leader", "kill/follower", "kill/upstream", "kill/all");
         assertThat(NEMESES.named(List.of("partition/ring", "kill/all")).stream().map(Nemeses::name))
                 .containsExactly("kill/all", "partition/ring");
     }
@@ -39,7 +39,8 @@ class NemesesTest {
                         "left-behind",
                         "disk",
                         "power",
-                        "clock");
+                        "clock",
+                        "archive");
     }
 
     @Test
@@ -78,6 +79,25 @@ class NemesesTest {
                 .filteredOn(node -> arena.cut.stream().noneMatch(wire -> wire.from() == node))
                 .hasSize(1)
                 .doesNotContain(arena.leader().orElseThrow());
+    }
+
+    @Test
+    void cascadingReplicas_countForNoMajority_andLoseTheirUpstreams() throws Exception {
+        var arena = new StillArena(5, 3);
+        assertThat(NEMESES.named(List.of("partition/ring")).getFirst().obstacle(arena)).isPresent();
+
+        for (var seed = 0; seed < 20; seed++) {
+            var random = new SplittableRandom(seed);
+            var few = NEMESES.named(List.of("partition/minority")).getFirst().begin(arena, random);
+            assertThat(ArenaQueries.voters(arena, few.targets())).hasSize(1);
+            assertThat(ArenaQueries.votingFollower(arena, random)).isIn(1, 2);
+        }
+        arena.cut.clear();
+        for (var seed = 0; seed < 20; seed++) {
+            begin("partition/upstream", arena, seed);
+        }
+
+        assertThat(arena.cut).map(LinkEnds::toString).containsOnly("2>3", "3>2", "3>4", "4>3");
     }
 
     @Test

@@ -20,14 +20,25 @@ final class StillArena implements Arena {
     final Map<Integer, NodeProcess> processes = new HashMap<>();
     int mostLost;
     private final int size;
+    private final int voters;
 
     StillArena(int size) {
+        this(size, size);
+    }
+
+    StillArena(int size, int voters) {
+        this.voters = voters;
         this.size = size;
     }
 
     @Override
     public int size() {
         return size;
+    }
+
+    @Override
+    public int voters() {
+        return voters;
     }
 
     @Override

@@ -16,6 +16,7 @@ import dev.mainstay.jepsen.history.RunHistory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +49,8 @@ class WorkloadsTest {
                         "sql-indexes",
                         "sql-counter",
                         "sql-reads",
+                        "logical",
+                        "archive",
                         "sql-large",
                         "sql-load");
         for (var name : Workloads.names()) {
@@ -70,9 +73,9 @@ class WorkloadsTest {
     @Test
     void withoutFaults_allVerdictsAreValid_andNearlyAllCallsAreAnswered() throws Exception {
         try (var cluster = MainstayCluster.start(3)) {
-            var history = run(cluster, Workloads.defaults());
+            var history = run(cluster, Workloads.harmlessDefaults());
 
-            for (var name : Workloads.defaults()) {
+            for (var name : Workloads.harmlessDefaults()) {
                 var ofWorkload = history.of(name);
                 for (var checker : Workloads.named(name).checkers()) {
                     assertThat(checker.check(ofWorkload).anomalies()).as(name).isEmpty();
@@ -108,12 +111,15 @@ class WorkloadsTest {
     private static WorkloadTarget site(List<String> endpoints, Database database) {
         return new WorkloadTarget(
                 endpoints,
+                endpoints.size(),
                 database,
                 endpoints.stream().map(database::pinned).toList(),
                 new Recorder(_ -> {}),
                 1,
                 "torture/",
-                CALL_TIMEOUT);
+                CALL_TIMEOUT,
+                RUN,
+                Optional.empty());
     }
 
     private static void drive(List<Worker> workers) throws InterruptedException {

@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.cluster.arena;
 
+import dev.mainstay.jepsen.cluster.ArchiveFolder;
 import dev.mainstay.jepsen.nemesis.Clocks;
 import dev.mainstay.jepsen.nemesis.Disks;
 import java.io.IOException;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class ArenaBuilder {
 
     private int nodes = 3;
+    private int cascading;
+    private Optional<ArchiveFolder> archive = Optional.empty();
+    private List<String> restoring = List.of();
     private Wires wires = Wires.RELAYS;
     private Path product = NodeLaunch.defaultHome();
     private Optional<Path> classes = Optional.empty();
@@ -64,6 +68,33 @@ public final class ArenaBuilder {
         }
         nodes = count;
         return this;
+    }
+
+    /// Adds a chain of cascading replicas behind the last of the [#nodes].
+    public ArenaBuilder cascading(int count) {
+        cascading = count;
+        return this;
+    }
+
+    /// Sets the folder that the cluster will be told to archive to.
+    public ArenaBuilder archive(ArchiveFolder folder) {
+        archive = Optional.of(folder);
+        return this;
+    }
+
+    /// Makes the cluster a trial that begins with restored data.
+    ///
+    /// @param arguments the arguments of `mainstay restore` that name the source and the target
+    public ArenaBuilder restoring(List<String> arguments) {
+        restoring = List.copyOf(arguments);
+        return setting("archive.trial", "true");
+    }
+
+    /// Runs a command of the product that needs no cluster, and returns its output.
+    ///
+    /// @throws IOException if the command fails
+    public String command(List<String> arguments) throws IOException {
+        return launch().run(jvmOptions(0), arguments);
     }
 
     public ArenaBuilder wires(Wires kind) {
@@ -141,8 +172,21 @@ public final class ArenaBuilder {
         return lastLook;
     }
 
+    /// Returns the number of all nodes, cascading replicas included.
     int nodes() {
+        return nodes + cascading;
+    }
+
+    int voters() {
         return nodes;
+    }
+
+    Optional<ArchiveFolder> archive() {
+        return archive;
+    }
+
+    List<String> restoring() {
+        return restoring;
     }
 
     Wires wires() {

@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.cluster.arena;
 
+import dev.mainstay.jepsen.cluster.ArchiveFolder;
 import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.Directories;
 import dev.mainstay.jepsen.cluster.NodeProcess;
@@ -36,6 +37,8 @@ public final class LocalArena implements Arena {
     private final CleanupProcess watchdog;
     private final Wiring wiring;
     private final List<NodeHome> places;
+    private final int voters;
+    private final Optional<ArchiveFolder> archive;
     private final Thread onExit = new Thread(this::closeAtExit, "arena-clean-up");
     private Optional<Disks> disks = Optional.empty();
     private Optional<Clocks> clocks = Optional.empty();
@@ -43,6 +46,7 @@ public final class LocalArena implements Arena {
     private boolean hasEnded;
 
     private LocalArena(
+            ArenaBuilder plan,
             Path home,
             RunResources resources,
             CleanupProcess watchdog,
@@ -53,6 +57,8 @@ public final class LocalArena implements Arena {
         this.watchdog = watchdog;
         this.wiring = wiring;
         this.places = List.copyOf(places);
+        voters = plan.voters();
+        archive = plan.archive();
     }
 
     public static ArenaBuilder builder() {
@@ -98,7 +104,7 @@ public final class LocalArena implements Arena {
         for (var node = 0; node < plan.nodes(); node++) {
             places.add(new NodeHome(node, plan, home, ports, wiring, leftOvers));
         }
-        return new LocalArena(home, leftOvers, CleanupProcess.start(), wiring, places);
+        return new LocalArena(plan, home, leftOvers, CleanupProcess.start(), wiring, places);
     }
 
     private static Path throwAway(RunResources leftOvers) throws IOException {
@@ -121,17 +127,26 @@ public final class LocalArena implements Arena {
             }
             place.configure();
         }
-        places.getFirst().launch("--init");
+        if (plan.restoring().isEmpty()) {
+            places.getFirst().launch("--init");
+        } else {
+            places.getFirst().restore(plan.restoring());
+            places.getFirst().launch();
+        }
         awaitServing(List.of(0), START);
         places.getFirst().isMember = true;
         var joining = new ArrayList<Integer>();
-        for (var node = 1; node < size(); node++) {
+        for (var node = 1; node < voters; node++) {
             places.get(node).launch("--join", places.getFirst().peerAddress());
             joining.add(node);
         }
         awaitServing(joining, START);
         for (var node : joining) {
             places.get(node).isMember = true;
+        }
+        for (var replica = voters; replica < size(); replica++) {
+            join(replica, System.nanoTime() + START.toNanos());
+            awaitServing(List.of(replica), START);
         }
     }
 
@@ -159,7 +174,8 @@ public final class LocalArena implements Arena {
 
     /// Returns the given nodes that fail a strict read or a write.
     private List<Integer> silent(List<Integer> nodes) {
-        var serve = Operator.serve(nodes.stream().map(this::endpoint).toList());
+        var replicas = places.stream().skip(voters).map(NodeHome::clientAddress).toList();
+        var serve = Operator.serve(nodes.stream().map(this::endpoint).toList(), replicas);
         var silent = new ArrayList<Integer>();
         for (var i = 0; i < nodes.size(); i++) {
             if (!serve.get(i)) {
@@ -188,6 +204,11 @@ public final class LocalArena implements Arena {
     @Override
     public int size() {
         return places.size();
+    }
+
+    @Override
+    public int voters() {
+        return voters;
     }
 
     @Override
@@ -337,6 +358,9 @@ public final class LocalArena implements Arena {
 
     private void join(int node, long deadline) throws IOException {
         var place = places.get(node);
+        while (node >= voters && !announce(node)) {
+            pause("node %d is announced".formatted(node), deadline);
+        }
         while (!place.isMember) {
             start(node);
             var self = NodeStatus.of(place.clientAddress()).map(NodeStatus::member).orElse(0L);
@@ -346,6 +370,13 @@ public final class LocalArena implements Arena {
                                     .anyMatch(m -> m.getId() == self);
             pause("node %d has joined".formatted(node), deadline);
         }
+    }
+
+    private boolean announce(int replica) throws IOException {
+        return Operator.announce(
+                someoneElse(replica).clientAddress(),
+                places.get(replica).raftAddress(),
+                NodeHome.name(upstream(replica)));
     }
 
     /// Returns a running node other than `node`, preferably the leader.
@@ -403,6 +434,11 @@ public final class LocalArena implements Arena {
     @Override
     public Optional<Clocks> clocks() {
         return clocks;
+    }
+
+    @Override
+    public Optional<ArchiveFolder> archive() {
+        return archive;
     }
 
     @Override

@@ -67,6 +67,10 @@ final class NodeHome {
         return name() + ":" + ports.grpc(number);
     }
 
+    String raftAddress() {
+        return name() + ":" + ports.raft(number);
+    }
+
     Path journal() {
         return folder.resolve("journal.log");
     }
@@ -117,21 +121,32 @@ final class NodeHome {
         return lines;
     }
 
+    /// Fills the data directory by `mainstay restore`.
+    void restore(List<String> arguments) throws IOException {
+        var words = new ArrayList<>(List.of("restore", "--config", configuration().toString()));
+        words.addAll(arguments);
+        var _ = launch.run(jvmOptions(), words);
+    }
+
+    private List<String> jvmOptions() {
+        var options = new ArrayList<>(List.of("-Djdk.net.hosts.file=" + hosts()));
+        options.addAll(plan.jvmOptions(number));
+        return options;
+    }
+
     /// Starts the process.
     ///
     /// @param arguments after `server --config FILE`
     void launch(String... arguments) throws IOException {
         var environment = new HashMap<String, String>();
         environment.putAll(plan.environment(number));
-        var options = new ArrayList<>(List.of("-Djdk.net.hosts.file=" + hosts()));
-        options.addAll(plan.jvmOptions(number));
         var words = new ArrayList<>(List.of("--config", configuration().toString()));
         words.addAll(List.of(arguments));
         var line = new ArrayList<>(wiring.prefix(number));
         // A separate session keeps Ctrl-C from the node, so that the suite can end the run in
         // order.
         line.add("setsid");
-        line.addAll(launch.line(options, environment, words));
+        line.addAll(launch.line(jvmOptions(), environment, words));
         var builder = new ProcessBuilder(line).directory(folder.toFile());
         builder.environment().keySet().removeIf(NodeHome::isUserOverride);
         builder.environment().putAll(environment);

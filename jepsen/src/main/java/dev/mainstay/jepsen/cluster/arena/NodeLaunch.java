@@ -35,6 +35,20 @@ record NodeLaunch(Path home, Optional<Path> classes) {
         }
     }
 
+    /// Runs a command to its end, and returns its output. Throws if the command fails.
+    String run(List<String> jvmOptions, List<String> arguments) throws IOException {
+        var line = new ArrayList<>(List.of(program().toString()));
+        line.addAll(arguments);
+        var environment = Map.of("MAINSTAY_JAVA_OPTS", String.join(" ", jvmOptions));
+        var ran = ExternalCommand.run(line, environment, "", BUILD);
+        if (!ran.succeeded()) {
+            throw new IOException(
+                    "mainstay %s: exit code %d%n%s"
+                            .formatted(String.join(" ", arguments), ran.exit(), ran.err().strip()));
+        }
+        return ran.out();
+    }
+
     /// Returns the command line that starts a node.
     ///
     /// @param environment receives the variables that the command needs

@@ -3,13 +3,20 @@ package dev.mainstay.jepsen.cluster.arena;
 import com.google.protobuf.ByteString;
 import dev.mainstay.client.proto.AdminGrpc;
 import dev.mainstay.client.proto.ChangeMembersRequest;
+import dev.mainstay.client.proto.CommitRequest;
 import dev.mainstay.client.proto.KVGrpc;
 import dev.mainstay.client.proto.MemberStatus;
 import dev.mainstay.client.proto.MembersRequest;
 import dev.mainstay.client.proto.PutRequest;
 import dev.mainstay.client.proto.RangeRequest;
+import dev.mainstay.client.proto.ReadRequest;
+import dev.mainstay.client.proto.RequestOp;
+import dev.mainstay.client.proto.StoreGrpc;
+import dev.mainstay.client.proto.TransactionId;
 import dev.mainstay.client.proto.TransferRequest;
+import dev.mainstay.client.proto.TxnRequest;
 import dev.mainstay.jepsen.cluster.Channels;
+import dev.mainstay.jepsen.cluster.NodeSql;
 import dev.mainstay.jepsen.cluster.NodeStatus;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -22,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -31,6 +39,9 @@ final class Operator {
     private static final Duration ANSWER = Duration.ofSeconds(2);
     private static final Duration TRANSFER = Duration.ofSeconds(3);
     private static final Duration CHANGE = Duration.ofSeconds(10);
+    private static final ByteString KEY = ByteString.copyFromUtf8("arena");
+    private static final RangeRequest READ = RangeRequest.newBuilder().setKey(KEY).build();
+    private static final PutRequest WRITE = PutRequest.newBuilder().setKey(KEY).build();
 
     private Operator() {}
 
@@ -40,16 +51,40 @@ final class Operator {
     }
 
     /// Returns, for each node, whether it serves a strict read and a write.
-    static List<Boolean> serve(List<String> endpoints) {
-        return each(endpoints, Operator::serves);
+    ///
+    /// @param replicas the endpoints that refuse etcd's API, as etcd's learners do
+    static List<Boolean> serve(List<String> endpoints, List<String> replicas) {
+        return each(endpoints, node -> replicas.contains(node) ? servesSdk(node) : serves(node));
+    }
+
+    private static boolean servesSdk(String endpoint) {
+        return ask(
+                        endpoint,
+                        channel -> {
+                            var store =
+                                    StoreGrpc.newBlockingStub(channel)
+                                            .withDeadlineAfter(
+                                                    2 * ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+                            var seen = store.read(ReadRequest.newBuilder().setRange(READ).build());
+                            var random = ThreadLocalRandom.current();
+                            var id =
+                                    TransactionId.newBuilder()
+                                            .setHigh(random.nextLong())
+                                            .setLow(random.nextLong());
+                            var put = RequestOp.newBuilder().setRequestPut(WRITE);
+                            return store.commit(
+                                    CommitRequest.newBuilder()
+                                            .setId(id)
+                                            .setSince(seen.getRange().getHeader().getRevision())
+                                            .setTxn(TxnRequest.newBuilder().addSuccess(put))
+                                            .build());
+                        })
+                .isPresent();
     }
 
     private static boolean serves(String endpoint) {
-        var key = ByteString.copyFromUtf8("arena");
-        var read = RangeRequest.newBuilder().setKey(key).build();
-        var write = PutRequest.newBuilder().setKey(key).build();
-        return ask(endpoint, channel -> kv(channel).range(read)).isPresent()
-                && ask(endpoint, channel -> kv(channel).put(write)).isPresent();
+        return ask(endpoint, channel -> kv(channel).range(READ)).isPresent()
+                && ask(endpoint, channel -> kv(channel).put(WRITE)).isPresent();
     }
 
     private static KVGrpc.KVBlockingStub kv(ManagedChannel channel) {
@@ -66,6 +101,27 @@ final class Operator {
                 .map(answer ->
                         answer.getMembersList().stream().filter(m -> !m.getPending()).toList())
                 .orElse(List.of());
+    }
+
+    /// Announces a cascading replica, and returns true on success. A node that joins without an
+    /// announcement becomes a voter.
+    static boolean announce(String endpoint, String raftAddress, String upstream) {
+        var call =
+                "select ha.add_member('%s', 'replica', upstream => '%s') is null"
+                        .formatted(raftAddress, upstream);
+        return isAnnounced(endpoint, raftAddress) || NodeSql.value(endpoint, call).isPresent();
+    }
+
+    /// Finds an announcement whose call had an unknown outcome.
+    private static boolean isAnnounced(String endpoint, String raftAddress) {
+        return ask(
+                        endpoint,
+                        channel ->
+                                admin(channel, ANSWER).members(MembersRequest.getDefaultInstance()))
+                .stream()
+                .flatMap(answer -> answer.getMembersList().stream())
+                .anyMatch(member ->
+                        member.getPending() && member.getRaftAddress().endsWith(raftAddress));
     }
 
     /// Transfers leadership to the named member, and returns true on success.

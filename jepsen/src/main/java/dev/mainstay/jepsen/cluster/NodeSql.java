@@ -1,0 +1,33 @@
+package dev.mainstay.jepsen.cluster;
+
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/// Sends an operator's queries to a node, each over a new connection. Blocks its caller.
+public final class NodeSql {
+
+    private NodeSql() {}
+
+    /// Returns a node's SQL address, assuming the default layout: one port below its gRPC port.
+    public static String address(String endpoint) {
+        var port = endpoint.lastIndexOf(':') + 1;
+        return endpoint.substring(0, port) + (Integer.parseInt(endpoint.substring(port)) - 1);
+    }
+
+    /// Returns the first value of the query's result; empty if there is none, or the query fails.
+    ///
+    /// @param endpoint the node's gRPC address
+    public static Optional<String> value(String endpoint, String query) {
+        var url =
+                "jdbc:postgresql://%s/postgres?user=postgres&connectTimeout=2&socketTimeout=5"
+                        .formatted(address(endpoint));
+        try (var connection = DriverManager.getConnection(url);
+                var statement = connection.createStatement();
+                var rows = statement.executeQuery(query)) {
+            return rows.next() ? Optional.ofNullable(rows.getString(1)) : Optional.empty();
+        } catch (SQLException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package dev.mainstay.jepsen.workload;
+
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.history.Event;
+import dev.mainstay.jepsen.history.OpFailure;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.postgresql.replication.LogSequenceNumber;
+import org.postgresql.replication.PGReplicationStream;
+
+/// Reads a `pgoutput` slot with pgjdbc's replication API, and moves to a random node every few
+/// seconds. It records each transaction and then confirms it. Used by one thread at a time.
+///
+/// A stream usually starts at the consumer's own position, which keepalives advance too. Some
+/// streams leave the start to the slot. A lost slot, like any unexpected error, fails the run.
+final class SlotConsumer implements Worker {
+
+    private static final double POLLS_PER_SECOND = 10;
+    private static final int STREAM_MILLIS_MIN = 300;
+    private static final int STREAM_MILLIS_MAX = 4_000;
+    private static final int FROM_SLOT_PERCENT = 25;
+    private static final String SLOT_IS_ACTIVE = "55006";
+
+    private final WorkloadTarget site;
+    private final String name;
+    private final RecordingClient client;
+    private final RandomGenerator random;
+    private long streams;
+
+    /// The LSN below which every transaction has been recorded.
+    private long position;
+
+    private @Nullable Stream open;
+
+    private record Stream(
+            Connection connection,
+            PGReplicationStream messages,
+            PgOutputReader reader,
+            CallMetadata about,
+            long start,
+            long endNanos) {}
+
+    /// @param name the name of both the slot and the publication
+    SlotConsumer(WorkloadScope scope, String name) {
+        this.site = scope.site();
+        this.name = name;
+        client = scope.client();
+        random = scope.random(GroupTables.GROUPS);
+    }
+
+    @Override
+    public void step() throws InterruptedException {
+        if (open == null) {
+            open = subscribe().orElse(null);
+        }
+        var stream = open;
+        if (stream == null) {
+            return;
+        }
+        try {
+            receive(stream);
+            if (System.nanoTime() - stream.endNanos > 0) {
+                // Half of the streams end with CopyDone, the others as a crashed client's would.
+                if (random.nextBoolean()) {
+                    stream.messages.close();
+                }
+                close();
+            }
+        } catch (SQLException e) {
+            close();
+            var _ = classify(e);
+        }
+    }
+
+    /// Reads until every transaction up to `lsn` is recorded.
+    void readUpTo(long lsn) throws InterruptedException {
+        var _ =
+                SqlLink.insist(() -> {
+                    step();
+                    return Optional.of(position).filter(reached -> reached >= lsn);
+                });
+    }
+
+    private Optional<Stream> subscribe() throws InterruptedException {
+        var node = random.nextInt(site.nodes());
+        var start = random.nextInt(100) < FROM_SLOT_PERCENT ? 0 : position;
+        var about = CallMetadata.node(WorkloadTarget.nodeName(node));
+        var value = ReplyEvents.tree(++streams, start);
+        return client.read(
+                new Invocation("subscribe", value, about),
+                () -> connect(node, start, about),
+                _ -> ReplyEvents.ok(value, 0));
+    }
+
+    private Stream connect(int node, long start, CallMetadata about) {
+        var url =
+                ("jdbc:postgresql://%s/postgres?user=postgres&replication=database"
+                                + "&assumeMinServerVersion=15&preferQueryMode=simple"
+                                + "&connectTimeout=2&socketTimeout=%d")
+                        .formatted(site.sqlAddress(node), site.callTimeout().toSeconds());
+        Connection connection = null;
+        try {
+            connection = DriverManager.getConnection(url);
+            var messages =
+                    connection
+                            .unwrap(PGConnection.class)
+                            .getReplicationAPI()
+                            .replicationStream()
+                            .logical()
+                            .withSlotName(name)
+                            .withSlotOption("proto_version", 1)
+                            .withSlotOption("publication_names", name)
+                            .withStartPosition(LogSequenceNumber.valueOf(start))
+                            .withStatusInterval(0, TimeUnit.SECONDS)
+                            .start();
+            var lasts = Duration.ofMillis(random.nextInt(STREAM_MILLIS_MIN, STREAM_MILLIS_MAX));
+            var end = System.nanoTime() + lasts.toNanos();
+            return new Stream(connection, messages, new PgOutputReader(), about, start, end);
+        } catch (SQLException e) {
+            abort(connection);
+            throw new SqlFailure(classify(e));
+        }
+    }
+
+    /// Throws for an error that a consumer should never get. The slot stays active for a while
+    /// after its last node has failed.
+    private static FailedCalls classify(SQLException e) {
+        return SLOT_IS_ACTIVE.equals(e.getSQLState())
+                ? new FailedCalls(
+                        Event.Type.FAIL,
+                        new OpFailure(OpFailure.Kind.REFUSED, String.valueOf(e.getMessage())))
+                : FailedCalls.ofSql(e, false);
+    }
+
+    private void receive(Stream stream) throws SQLException {
+        var messages = stream.messages;
+        for (var message = messages.readPending();
+                message != null;
+                message = messages.readPending()) {
+            stream.reader.read(message).ifPresent(transaction -> record(stream, transaction));
+        }
+        if (!stream.reader.isInTransaction()) {
+            position = Math.max(position, messages.getLastReceiveLSN().asLong());
+        }
+        if (position > messages.getLastAppliedLSN().asLong()) {
+            messages.setFlushedLSN(LogSequenceNumber.valueOf(position));
+            messages.setAppliedLSN(LogSequenceNumber.valueOf(position));
+            messages.forceUpdateStatus();
+        }
+    }
+
+    private void record(Stream stream, PgOutputReader.Transaction transaction) {
+        var value =
+                ReplyEvents.tree(streams, stream.start, transaction.lsn(), transaction.changes());
+        client.saw(new Invocation("receive", value, stream.about), 0);
+        position = Math.max(position, transaction.end());
+    }
+
+    @Override
+    public double stepsPerSecond() {
+        return POLLS_PER_SECOND;
+    }
+
+    /// Ends the stream. The next step opens another.
+    @Override
+    public void close() {
+        abort(open == null ? null : open.connection);
+        open = null;
+    }
+
+    private static void abort(@Nullable Connection connection) {
+        try {
+            if (connection != null) {
+                connection.abort(Runnable::run);
+            }
+        } catch (SQLException e) {
+            // The connection is broken, so nothing is left to close.
+        }
+    }
+}
