@@ -161,6 +161,7 @@ class PointInTimeRecoveryTest {
             for (int fault = 0; fault <= FAULTS; fault++) {
                 long goal = commits.get() + COMMITS;
                 Await.until("the clients commit", PATIENCE, () -> commits.get() >= goal);
+                System.out.printf("%d commits after %d faults%n", commits.get(), fault);
                 if (fault < FAULTS) {
                     changeLeader(cluster, fault % 2 == 0);
                 }
