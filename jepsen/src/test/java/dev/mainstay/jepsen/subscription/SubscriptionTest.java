@@ -36,6 +36,23 @@ class SubscriptionTest {
             create table child (k int primary key references parent on delete cascade)\
             """;
 
+    private static final String ODD = "\"A b\".\"it's \"\"so\"\"\"";
+
+    /// Adds rows to all of [#TABLES], with keys from the format's argument on.
+    private static final String FILL =
+            """
+            insert into %s select g, E'é€\\t\\\\.\\n', '2020-03-04', '-1 day -2 hours',
+                0.1::float8 + 0.2, '{sad,glad}', '(glad,1)', 1, '\\x00ff', now(), g from
+                generate_series(%%1$d, %%1$d + 2) g;
+            insert into whole values (1, '{}', 1.0), (1, '{}', 1.00), (1, '{}', 1.00),
+                (null, null, null);
+            insert into bare values (1, '[]'), (1, '[]'), (null, null);
+            insert into large select %%1$d, string_agg(md5(g::text), ''), 0 from
+                generate_series(1, 3000) g;
+            insert into parent values (%%1$d); insert into child values (%%1$d)\
+            """
+                    .formatted(ODD);
+
     private static PostgresServers postgres;
     private static MainstayCluster cluster;
     private static int databases;
@@ -128,26 +145,12 @@ class SubscriptionTest {
     @ValueSource(strings = {"binary = false", "binary, streaming"})
     void tablesAreCopied_andThenFollowEveryKindOfChange(String options) {
         onBoth(TABLES);
-        var odd = "\"A b\".\"it's \"\"so\"\"\"";
-        var fill =
-                """
-                insert into %s select g, E'é€\\t\\\\.\\n', '2020-03-04', '-1 day -2 hours',
-                    0.1::float8 + 0.2, '{sad,glad}', '(glad,1)', 1, '\\x00ff', now(), g from
-                    generate_series(%%1$d, %%1$d + 2) g;
-                insert into whole values (1, '{}', 1.0), (1, '{}', 1.00), (1, '{}', 1.00),
-                    (null, null, null);
-                insert into bare values (1, '[]'), (1, '[]'), (null, null);
-                insert into large select %%1$d, string_agg(md5(g::text), ''), 0 from
-                    generate_series(1, 3000) g;
-                insert into parent values (%%1$d); insert into child values (%%1$d)\
-                """
-                        .formatted(odd);
         source.run(
                 "alter table whole replica identity full; alter table bare replica identity full");
-        source.run(fill.formatted(1));
+        source.run(FILL.formatted(1));
         subscribe(options);
         String[] all = {
-            "table " + odd,
+            "table " + ODD,
             "table whole",
             "table bare",
             "select k, md5(v), n from large",
@@ -156,7 +159,7 @@ class SubscriptionTest {
         };
         assertSame(all);
 
-        source.run(fill.formatted(11));
+        source.run(FILL.formatted(11));
         source.run(
                 """
                 update %1$s set u = 3 - u where u < 3; update %1$s set "K" = 7 where "K" = 3;
@@ -168,7 +171,7 @@ class SubscriptionTest {
                 update large set n = 1; update large set k = 2 where k = 1;
                 delete from parent where k = 1\
                 """
-                        .formatted(odd));
+                        .formatted(ODD));
         source.run(
                 """
                 begin; insert into parent select generate_series(100, 3000);
