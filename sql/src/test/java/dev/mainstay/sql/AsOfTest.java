@@ -277,6 +277,20 @@ class AsOfTest {
                 .isEqualTo("postgres");
     }
 
+    @Test
+    void aDroppedSchema_keepsItsGrantsAndDefaultPrivileges() {
+        var then = createRows();
+        run("create role app; create role gone; alter table t owner to app");
+        run("alter default privileges in schema public grant select on tables to app, gone");
+        var point = now();
+        run("drop schema public cascade; create schema public; drop role gone");
+
+        assertThat(as("app", "select count(*) from t" + then)).isEqualTo("3");
+        run("set ha.as_of = " + point);
+        assertThat(ask("select has_schema_privilege('app', 'public', 'usage')")).isEqualTo("t");
+        assertThat(ask("select defaclacl from pg_default_acl")).isEqualTo("{app=r/postgres}");
+    }
+
     private String as(String role, String sql) {
         run("set role " + role);
         var answer = ask(sql);

@@ -108,7 +108,9 @@ public final class PastCatalog {
             @Nullable CatalogObject old, @Nullable CatalogObject now) {
         var any = old == null ? now : old;
         if (any instanceof Grants grants) {
-            if (Integer.compareUnsigned(grants.object(), CatalogKeys.FIRST_OID) < 0) {
+            // Of the built-in objects, only a schema can be dropped.
+            if (Integer.compareUnsigned(grants.object(), CatalogKeys.FIRST_OID) < 0
+                    && grants.catalog() != BuiltInObjects.CLASS_NAMESPACE) {
                 return now;
             }
             var object = objectOf(grants, then);
@@ -117,9 +119,12 @@ public final class PastCatalog {
                     : objectOf(grants, today) != null ? now : ofDropped(grants, object);
         }
         if (any instanceof DefaultGrants grants) {
-            return grants.namespace() == 0 || then.namespace(grants.namespace()) != null
-                    ? now
-                    : null;
+            if (grants.namespace() == 0 || today.namespace(grants.namespace()) != null) {
+                return grants.namespace() == 0 || then.namespace(grants.namespace()) != null
+                        ? now
+                        : null;
+            }
+            return ofDroppedSchema(grants);
         }
         return switch (old) {
             case Relation relation -> merge(relation, now instanceof Relation kept ? kept : null);
@@ -221,6 +226,18 @@ public final class PastCatalog {
             }
         }
         return new Grants(old.catalog(), old.object(), old.column(), List.copyOf(list));
+    }
+
+    /// Omits roles that were dropped, and returns null if nothing is left.
+    private @Nullable DefaultGrants ofDroppedSchema(DefaultGrants old) {
+        var list =
+                old.list().stream()
+                        .filter(grant ->
+                                grant.grantee() == 0 || today.role(grant.grantee()) != null)
+                        .toList();
+        return list.isEmpty() || today.role(old.role()) == null
+                ? null
+                : new DefaultGrants(old.role(), old.namespace(), old.kind(), list);
     }
 
     /// Returns the owner of an object's last version, or the first superuser in place of a dropped
