@@ -24,6 +24,7 @@ import dev.mainstay.server.kv.watch.WatchSettings;
 import dev.mainstay.server.peer.PeerService;
 import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.security.Tls;
+import dev.mainstay.server.site.RoleChange;
 import dev.mainstay.server.sql.SqlAccounts;
 import dev.mainstay.server.sql.SqlServer;
 import dev.mainstay.server.sql.remote.LeaderLink;
@@ -80,7 +81,8 @@ public final class Node implements AutoCloseable {
     private final AuthorityReplication certificates;
     private final SqlAccounts accounts = new SqlAccounts();
 
-    private Node(NodeConfig config, Identity identity) throws IOException, CannotStartException {
+    private Node(NodeConfig config, Identity identity, Runnable restart)
+            throws IOException, CannotStartException {
         this.config = config;
         this.identity = identity;
         releaseBallast(config);
@@ -94,7 +96,7 @@ public final class Node implements AutoCloseable {
                         identity.group(),
                         metrics.calls(),
                         GrpcTls.of(tls, config.security()));
-        core = new NodeReplication(config, identity, threads, grpc, tls);
+        core = new NodeReplication(config, identity, threads, grpc, tls, restart);
         gateway = core.gateway;
         archiver = new Archiver(gateway, core.log, core.holds, config);
         watches =
@@ -112,8 +114,18 @@ public final class Node implements AutoCloseable {
         registerGauges();
     }
 
+    /// Starts a node that changes its role only at its next start.
+    static Node start(NodeConfig config) throws IOException, CannotStartException {
+        return start(config, () -> {});
+    }
+
     /// Starts a node in its data directory, which the caller has locked.
-    public static Node start(NodeConfig config) throws IOException, CannotStartException {
+    ///
+    /// @param restart asks the caller to close the node and start it again, because it has recorded
+    ///   a [RoleChange]. It must not block
+    static Node start(NodeConfig config, Runnable restart)
+            throws IOException, CannotStartException {
+        RoleChange.finish(config.directory());
         var identity = Identity.claim(config.directory());
         if (config.group() != 0 && config.group() != identity.group()) {
             throw new CannotStartException(
@@ -133,7 +145,7 @@ public final class Node implements AutoCloseable {
                 Runtime.getRuntime().maxMemory() >> 20,
                 config.storage().blockCacheBytes() >> 20,
                 config.storage().writeBufferBytes() >> 20);
-        var node = new Node(config, identity);
+        var node = new Node(config, identity, restart);
         node.core.log.beforeTransfer(node.sql::holdBack);
         LOG.info(
                 "ready to accept read-only connections: {} at {}:{}",

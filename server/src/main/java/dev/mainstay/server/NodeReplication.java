@@ -14,6 +14,7 @@ import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.follow.EntryService;
 import dev.mainstay.server.follow.FollowFile;
 import dev.mainstay.server.follow.LocalSource;
+import dev.mainstay.server.follow.PullParts;
 import dev.mainstay.server.follow.PulledLog;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.GroupGateway;
@@ -25,7 +26,9 @@ import dev.mainstay.server.peer.ServedCheckpoints;
 import dev.mainstay.server.restore.StoreFiles;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.site.ForkImages;
+import dev.mainstay.server.site.SiteNode;
 import dev.mainstay.server.site.SiteService;
+import dev.mainstay.server.site.SiteWatch;
 import dev.mainstay.server.transport.GrpcPort;
 import dev.mainstay.server.transport.Halt;
 import dev.mainstay.server.transport.NodeThreads;
@@ -34,6 +37,7 @@ import dev.mainstay.server.trust.RaftTls;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,17 +59,22 @@ final class NodeReplication {
     final PeerLinks links;
     final ServedCheckpoints checkpoints;
     final ReplicatedLog log;
-    final LocalSource source;
+    private final LocalSource source;
+    private final SiteService sites;
+    private final SiteWatch siteWatch;
     private final ExposureCheck exposure;
     private final @Nullable RaftTls raftTls;
 
     /// Opens the state and starts the log.
+    ///
+    /// @param restart see [Node#start(NodeConfig, Runnable)]
     NodeReplication(
             NodeConfig config,
             Identity identity,
             NodeThreads threads,
             GrpcPort grpc,
-            @Nullable Tls tls)
+            @Nullable Tls tls,
+            Runnable restart)
             throws IOException, CannotStartException {
         this.config = config;
         this.identity = identity;
@@ -106,6 +115,10 @@ final class NodeReplication {
                         : openPulledLog(settings, following);
         gateway.start(new GroupGateway.Dependencies(log, machine, feed, links, log::isDiskFull));
         source = new LocalSource(gateway, log, identity, config.raft().electionTimeout());
+        var site = new SiteNode(config, gateway, log, source, links::channel, restart);
+        sites = new SiteService(site);
+        siteWatch = new SiteWatch(site);
+        siteWatch.checkAtStart();
         if (log instanceof PulledLog pulled) {
             pulled.start();
         }
@@ -115,13 +128,14 @@ final class NodeReplication {
         var self = MemberAddresses.member(identity.member(), config);
         var images = new ForkImages(config.directory(), identity.group(), machine::store);
         return new PulledLog(
-                new PulledLog.Parts(
+                new PullParts(
                         identity,
                         self,
                         settings,
                         file,
                         machine,
                         links,
+                        config.archive(),
                         images,
                         gateway::markProven),
                 gateway.listener());
@@ -174,6 +188,7 @@ final class NodeReplication {
         upkeep.onTimer(300, links::reconnect);
         upkeep.every(10_000, this::deleteOldCheckpoints);
         upkeep.every(10_000, this::publishAddresses);
+        upkeep.everyIfDue(100, siteWatch::isDue, siteWatch::check);
         upkeep.every(5_000, new MissingMajority(gateway)::check);
         upkeep.every(2_000, () -> exposure.markCluster(gateway));
         if (raftTls != null) {
@@ -193,8 +208,9 @@ final class NodeReplication {
     private void deleteOldCheckpoints() {
         try {
             checkpoints.deleteUnused();
+            source.runUpkeep();
         } catch (IOException e) {
-            LOG.warn("an old checkpoint could not be deleted", e);
+            LOG.warn("an old checkpoint or log could not be deleted", e);
         }
     }
 
@@ -210,12 +226,19 @@ final class NodeReplication {
                         threads.eventLoop());
         var entries =
                 new EntryService(
-                        source, gateway, machine.appliedIndex(), _ -> {}, threads::isStopping);
-        return List.of(
-                new SiteService(gateway).definition(),
-                entries.definition(),
-                peers.bindService(),
-                peers.termService(),
-                peers.readAheadService());
+                        source,
+                        gateway,
+                        machine.appliedIndex(),
+                        sites::registerStandby,
+                        threads::isStopping);
+        var services =
+                new ArrayList<>(
+                        List.of(
+                                entries.definition(),
+                                peers.bindService(),
+                                peers.termService(),
+                                peers.readAheadService()));
+        services.addAll(sites.definitions());
+        return services;
     }
 }

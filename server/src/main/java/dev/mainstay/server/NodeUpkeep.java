@@ -3,6 +3,7 @@ package dev.mainstay.server;
 import dev.mainstay.server.transport.NodeThreads;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /// Schedules a node's periodic work. Any thread.
 final class NodeUpkeep {
@@ -25,11 +26,18 @@ final class NodeUpkeep {
 
     /// Runs `task` periodically on an upkeep thread. A run is skipped while the last one is busy.
     void every(long millis, Task task) {
+        everyIfDue(millis, () -> true, task);
+    }
+
+    /// Like [#every], but starts no thread unless `isDue`, which must not block.
+    void everyIfDue(long millis, BooleanSupplier isDue, Task task) {
         var isRunning = new AtomicBoolean();
         onTimer(
                 millis,
                 () -> {
-                    if (isRunning.compareAndSet(false, true)) {
+                    if (!isRunning.get()
+                            && isDue.getAsBoolean()
+                            && isRunning.compareAndSet(false, true)) {
                         threads.upkeep(() -> run(task, isRunning));
                     }
                 });

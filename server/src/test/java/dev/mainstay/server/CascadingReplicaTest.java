@@ -27,7 +27,7 @@ class CascadingReplicaTest {
     };
 
     @TempDir static Path folder;
-    private static final Map<InProcessNode, Node> RUNNING = new LinkedHashMap<>();
+    private static final Map<InProcessNode, AutoCloseable> RUNNING = new LinkedHashMap<>();
     private static InProcessNode n;
     private static InProcessNode c1;
     private static InProcessNode c2;
@@ -59,13 +59,15 @@ class CascadingReplicaTest {
         return node;
     }
 
-    private static void stop(InProcessNode node) {
+    private static void stop(InProcessNode node) throws Exception {
         Objects.requireNonNull(RUNNING.remove(node)).close();
     }
 
     @AfterAll
-    static void stopAll() {
-        List.copyOf(RUNNING.keySet()).reversed().forEach(CascadingReplicaTest::stop);
+    static void stopAll() throws Exception {
+        for (var node : List.copyOf(RUNNING.keySet()).reversed()) {
+            stop(node);
+        }
     }
 
     @Test

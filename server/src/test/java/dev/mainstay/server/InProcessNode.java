@@ -5,6 +5,7 @@ import dev.mainstay.client.proto.AdminGrpc;
 import dev.mainstay.client.proto.ChangeMembersRequest;
 import dev.mainstay.client.proto.NewMember;
 import dev.mainstay.consensus.Bootstrap;
+import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.ratis.LocalGroup;
 import dev.mainstay.server.admin.TextCalls;
@@ -85,10 +86,10 @@ record InProcessNode(Path file, NodeConfig config) {
     }
 
     /// Starts this node empty as a node that pulls its entries, and adds it through `member`.
-    Node join(InProcessNode member, MemberId self, Following following) throws Exception {
+    NodeRunner join(InProcessNode member, MemberId self, Following following) throws Exception {
         new Bootstrap(self, 1, List.of()).write(config.directory());
         FollowFile.write(config.directory(), following);
-        var node = Node.start(config);
+        var node = run();
         var own = MemberAddresses.member(self, config);
         var add =
                 NewMember.newBuilder()
@@ -104,6 +105,16 @@ record InProcessNode(Path file, NodeConfig config) {
                                 .changeMembers(
                                         ChangeMembersRequest.newBuilder().setAdd(add).build()));
         return node;
+    }
+
+    NodeRunner run() throws Exception {
+        var runner = new NodeRunner(config);
+        var _ = runner.start();
+        return runner;
+    }
+
+    Member member() {
+        return MemberAddresses.member(id(), config);
     }
 
     interface Call<T> {

@@ -29,7 +29,9 @@ class ManualCommandsTest {
                     "docs/capture-changes.md",
                     "docs/point-in-time-recovery.md",
                     "docs/reference/subscriptions.md",
-                    "docs/replace-a-node.md");
+                    "docs/replace-a-node.md",
+                    "docs/second-site.md",
+                    "docs/cascading-replicas.md");
 
     @Test
     void commandsForTheLocalCluster_workAsShown_andTheReferenceIsComplete() throws IOException {
@@ -68,6 +70,7 @@ class ManualCommandsTest {
                         "docs/production.md",
                         "docs/monitor.md",
                         "docs/upgrade.md",
+                        "docs/second-site.md",
                         "docs/replace-a-node.md",
                         "docs/reference/security.md",
                         "docs/backup.md");

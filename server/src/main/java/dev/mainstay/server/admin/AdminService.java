@@ -224,10 +224,14 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         return port > 0 && port <= 65_535;
     }
 
+    /// Returns whether a text has the form `host:port`.
+    public static boolean isAddress(String text) {
+        return ADDRESS.matcher(text).matches() && isPort(text.substring(text.lastIndexOf(':') + 1));
+    }
+
     /// Validates an address, to which all members will keep connecting.
     private static String address(String text) {
-        if (!ADDRESS.matcher(text).matches()
-                || !isPort(text.substring(text.lastIndexOf(':') + 1))) {
+        if (!isAddress(text)) {
             throw new IllegalArgumentException("not an address 'host:port': '" + text + "'");
         }
         return text;

@@ -4,6 +4,7 @@ import com.google.protobuf.BoolValue;
 import com.google.protobuf.Struct;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.StandbyAddresses;
 import dev.mainstay.server.security.Audit;
 import dev.mainstay.server.security.AuthorityKeys;
 import dev.mainstay.server.security.Tls;
@@ -59,10 +60,11 @@ public final class AuthoritySharing {
         this.tls = tls;
     }
 
-    /// Offers the keys to every other member. Called periodically by a thread that may block.
+    /// Offers the keys to every other member, and to the standby clusters. Called periodically by a
+    /// thread that may block.
     ///
-    /// @param channels must use TLS
-    public void offer(Gateway gateway, Function<Member, Channel> channels) {
+    /// @param channels by gRPC address; must use TLS
+    public void offer(Gateway gateway, Function<String, Channel> channels) {
         if (!keys.arePresent() || !isOffering.compareAndSet(false, true)) {
             return;
         }
@@ -70,8 +72,14 @@ public final class AuthoritySharing {
             for (var member : gateway.membership().members()) {
                 if (!member.id().equals(gateway.status().self())
                         && !sparesLeader(gateway, member)) {
-                    offer(member, channels.apply(member));
+                    offer(member.id().name(), channels.apply(member.grpcAddress()));
                 }
+            }
+            if (gateway.status().isLeader()) {
+                // A standby must be able to admit new hosts once it is promoted.
+                new StandbyAddresses(gateway.clusterId())
+                        .in(gateway.store())
+                        .forEach(address -> offer(address, channels.apply(address)));
             }
         } finally {
             isOffering.set(false);
@@ -90,15 +98,15 @@ public final class AuthoritySharing {
                                 && member.id().equals(status.leader()));
     }
 
-    private void offer(Member member, Channel channel) {
+    private void offer(String node, Channel channel) {
         try {
             if (send(channel, Map.of(AuthorityKeys.CERTIFICATES, keys.certificates()))) {
                 var _ = send(channel, keys.read());
-                Audit.change(null, "this node's folder", "ShareAuthority " + member.id().name());
+                Audit.change(null, "this node's folder", "ShareAuthority " + node);
             }
         } catch (IOException | StatusRuntimeException e) {
             // The member is down, or runs an earlier build.
-            LOG.debug("{} is offered the authority later: {}", member.id(), e.getMessage());
+            LOG.debug("{} is offered the authority later: {}", node, e.getMessage());
         }
     }
 

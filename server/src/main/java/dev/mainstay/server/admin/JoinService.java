@@ -149,6 +149,11 @@ public final class JoinService {
         if (name == null) {
             throw refusal("this takes a token: mainstay token makes one");
         }
+        if (gateway.isStandbyCluster()) {
+            throw refusal(
+                    "a standby cluster cannot record that a token was used: add --standby-of with a"
+                            + " node of the primary");
+        }
         if (!authority.hasKeys()) {
             throw refusal(
                     "this member has no keys of the authority yet: join the one that made the"

@@ -58,6 +58,7 @@ public final class Cli {
                         .addSubcommand(new ServerCommand(starter))
                         .addSubcommand(new ClusterCommand(starter))
                         .addSubcommand(new StatusCommand())
+                        .addSubcommand(new SiteCommand())
                         .addSubcommand(new TokenCommand())
                         .addSubcommand(new CertificateCommand())
                         .addSubcommand(new BackupCommand())

@@ -65,14 +65,22 @@ final class ClusterCommand {
                             names = "--from",
                             paramLabel = "FILE",
                             description = "A backup to restore into the new cluster.")
-                    @Nullable Path backup)
+                    @Nullable Path backup,
+            @Option(
+                            names = "--standby-of",
+                            paramLabel = "PRIMARY",
+                            description = StandbySource.DESCRIPTION)
+                    @Nullable String standbyOf)
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         var checked = settings == null ? Map.<String, String>of() : checked(settings);
+        if (backup != null && standbyOf != null) {
+            throw new CommandFailure("a standby takes its data from its primary: leave out --from");
+        }
         return cluster()
                 .start(
                         backup == null
-                                ? new LocalCluster.StartOptions(nodes, basePort, checked, null)
-                                : LocalCluster.StartOptions.restoring(
+                                ? new StartOptions(nodes, basePort, checked, null, standbyOf)
+                                : StartOptions.restoring(
                                         nodes, basePort, checked, InitialState.ofBackup(backup)));
     }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.server.cli;
 
+import dev.mainstay.consensus.Identity;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.MemoryPlan;
@@ -64,6 +65,12 @@ final class ClusterNode {
         return Files.exists(folder.resolve(REPLICA))
                 ? Files.readString(folder.resolve(REPLICA))
                 : null;
+    }
+
+    /// Returns whether the node is taking a copy of its upstream's data.
+    boolean isCopying() {
+        return Files.exists(config.directory().resolve(Identity.FOLLOW_FILE))
+                && Files.exists(config.directory().resolve("incoming"));
     }
 
     boolean isReplica() {

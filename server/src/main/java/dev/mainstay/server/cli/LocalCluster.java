@@ -1,16 +1,13 @@
 package dev.mainstay.server.cli;
 
 import dev.mainstay.consensus.Member;
-import dev.mainstay.server.backup.InitialState;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.NodeConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,30 +29,6 @@ final class LocalCluster {
         this.launch = launch;
     }
 
-    /// The options of `cluster start`; null if not given.
-    ///
-    /// @param backup the data with which a new cluster begins
-    record StartOptions(
-            @Nullable Integer nodes,
-            @Nullable Integer basePort,
-            Map<String, String> settings,
-            @Nullable InitialState backup) {
-        StartOptions {
-            settings = Map.copyOf(settings);
-        }
-
-        /// Returns the options of a copy, which must not pass for the original in their archive.
-        static StartOptions restoring(
-                @Nullable Integer nodes,
-                @Nullable Integer basePort,
-                Map<String, String> settings,
-                InitialState state) {
-            var marked = new HashMap<>(settings);
-            marked.putIfAbsent("archive.trial", "true");
-            return new StartOptions(nodes, basePort, marked, state);
-        }
-    }
-
     /// Creates the cluster if there is none, starts the nodes that are not running, and returns
     /// when there is a leader and every node has answered or died.
     int start(StartOptions options)
@@ -70,6 +43,10 @@ final class LocalCluster {
             } else if (options.backup() != null) {
                 throw new CommandFailure(
                         folder.path() + " holds a cluster: a backup needs a new folder");
+            } else if (options.standbyOf() != null) {
+                throw new CommandFailure(
+                        folder.path()
+                                + " holds a cluster: mainstay site follow makes it a standby");
             } else {
                 change(options);
             }
@@ -178,6 +155,9 @@ final class LocalCluster {
         var dead = new ArrayList<ClusterNode>();
         var leader = "";
         while (!waiting.isEmpty() || leader.isEmpty()) {
+            if (waiting.stream().anyMatch(ClusterNode::isCopying)) {
+                deadline = System.nanoTime() + READY.toNanos();
+            }
             if (System.nanoTime() - deadline > 0) {
                 throw new CommandFailure(
                         "%s after %d s; see the journals in %s"
@@ -246,8 +226,18 @@ final class LocalCluster {
                                 leader,
                                 folder.path()));
         var sql = String.join(",", nodes.stream().map(LocalCluster::sqlAddress).toList());
-        say("SQL       psql 'postgresql://postgres@" + sql + "/?target_session_attrs=read-write'");
-        say("keys      etcdctl --endpoints=" + endpoints + " put hello world");
+        boolean isStandby =
+                nodes.stream()
+                        .flatMap(node -> node.report().stream())
+                        .anyMatch(report -> report.role().startsWith("standby"));
+        say(
+                "SQL       psql 'postgresql://postgres@"
+                        + sql
+                        + (isStandby ? "/'" : "/?target_session_attrs=read-write'"));
+        say(
+                "keys      etcdctl --endpoints="
+                        + endpoints
+                        + (isStandby ? " get hello" : " put hello world"));
         say("watch     bin/mainstay status --endpoints " + endpoints);
         say("health    http://" + httpAddress(nodes.getFirst()) + "/cluster");
         for (var node : nodes) {

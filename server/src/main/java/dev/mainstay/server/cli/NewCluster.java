@@ -20,13 +20,16 @@ final class NewCluster {
     private final NodeStarter starter;
     private final ClusterFolder.Description description;
 
+    /// Null unless the cluster is a standby.
+    private final @Nullable StandbySource primary;
+
     /// One per node, like `members`.
     private final List<NodeConfig> configs = new ArrayList<>();
 
     private final List<Member> members = new ArrayList<>();
 
     /// Validates the options. Nothing is written yet, so a refused start leaves no trace.
-    NewCluster(ClusterFolder folder, NodeStarter starter, LocalCluster.StartOptions options)
+    NewCluster(ClusterFolder folder, NodeStarter starter, StartOptions options)
             throws CommandFailure, BadConfig, IOException {
         this.folder = folder;
         this.starter = starter;
@@ -35,9 +38,19 @@ final class NewCluster {
         if (count < 1 || count > 9 || port < 1 || port + 10 * count > 65_535) {
             throw new CommandFailure("--nodes is 1 to 9, and all ports must be below 65536");
         }
-        description =
+        var own =
                 new ClusterFolder.Description(
                         MemberAddresses.newNumber(), count, port, options.settings());
+        var standbyOf = options.standbyOf();
+        primary =
+                standbyOf == null
+                        ? null
+                        : StandbySource.resolve(standbyOf, folder.nodeConfig(own, 0));
+        description =
+                primary == null
+                        ? own
+                        : new ClusterFolder.Description(
+                                primary.cluster(), count, port, options.settings());
         for (int k = 0; k < count; k++) {
             var config = folder.nodeConfig(description, k);
             configs.add(config);
@@ -93,6 +106,10 @@ final class NewCluster {
             throws StartRefused, IOException {
         var who = new BootstrapOptions(description.group(), self.id(), members);
         PrivateFiles.createFolder(directory);
+        if (primary != null) {
+            primary.write(starter, directory, self.id(), members);
+            return null;
+        }
         if (backup == null) {
             starter.writeBootstrap(directory, who);
             return null;

@@ -199,9 +199,7 @@ final class RestoreCommand implements Callable<Integer> {
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         if (asked.directory != null) {
             return new LocalCluster(folder(asked.directory), starter, LaunchCommand.ofThisProcess())
-                    .start(
-                            LocalCluster.StartOptions.restoring(
-                                    nodes, basePort, archive.settings(), state));
+                    .start(StartOptions.restoring(nodes, basePort, archive.settings(), state));
         }
         restore(Objects.requireNonNull(asked.config, "one of the three is always given"), state);
         return 0;

@@ -6,6 +6,7 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.follow.ArchiveSource;
 import dev.mainstay.server.follow.FollowFile;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.telemetry.Journal;
@@ -60,6 +61,12 @@ final class ServerCommand implements Callable<Integer> {
                     "First start: create a new cluster with this node as its only" + " member.")
     private boolean isFirst;
 
+    @Option(
+            names = "--standby-of",
+            paramLabel = "PRIMARY",
+            description = StandbySource.DESCRIPTION + " With --join, only the token goes there.")
+    private @Nullable String standbyOf;
+
     @Option(names = "--print-settings", description = "The same as: mainstay settings")
     private boolean isPrinting;
 
@@ -104,17 +111,26 @@ final class ServerCommand implements Callable<Integer> {
             throw new CommandFailure(
                     "server needs --config FILE, and at most one of --init and --join");
         }
-        if ((token != null && join == null) || (isEncrypted && !isFirst)) {
+        // Only a primary can record that a token was used.
+        boolean isOfArchive = standbyOf != null && ArchiveSource.isArchive(standbyOf);
+        var issuer =
+                standbyOf == null || isOfArchive
+                        ? join
+                        : StandbySource.addresses(standbyOf).getFirst();
+        if ((token != null && issuer == null) || (isEncrypted && !isFirst)) {
             throw new CommandFailure("--token belongs to --join, and --tls to --init");
+        }
+        if (isFirst && standbyOf != null) {
+            throw new CommandFailure("a standby takes its data from its primary: leave out --init");
         }
         var loaded = ConfigLoader.load(file);
         PortCheck.check(loaded);
         Journal.open();
         try (var _ = DirectoryLock.take(loaded.directory())) {
             closeToOthers(loaded);
-            if (join != null && token != null) {
-                OwnCertificates.fetch(loaded, join, token);
-            } else if (isFirst && isNew(loaded)) {
+            if (issuer != null && token != null) {
+                OwnCertificates.fetch(loaded, issuer, token);
+            } else if ((isFirst || (isOfArchive && join == null)) && isNew(loaded)) {
                 OwnCertificates.createAuthority(loaded, isEncrypted);
             }
             var config = OwnCertificates.use(loaded);
@@ -143,6 +159,15 @@ final class ServerCommand implements Callable<Integer> {
                     config.directory(),
                     new BootstrapOptions(MemberAddresses.newNumber(), self.id(), List.of(self)));
         }
+        if (standbyOf != null && isNew(config)) {
+            NewCluster.requireNotExposed(config);
+            var self = MemberAddresses.newMember(config);
+            StandbySource.resolve(standbyOf, config)
+                    .write(starter, config.directory(), self.id(), List.of(self));
+        } else if (standbyOf != null) {
+            LoggerFactory.getLogger(ServerCommand.class)
+                    .warn("--standby-of counts at the first start only: see mainstay site follow");
+        }
         start(config);
     }
 
@@ -154,6 +179,10 @@ final class ServerCommand implements Callable<Integer> {
                 new RemoteAdmin(endpoint, ConnectionOptions.of(config.security(), user))) {
             if (isNew(config)) {
                 requireReachable(config, remote);
+                var probe = standbyOf == null ? null : remote.probe(0);
+                if (standbyOf != null && (probe == null || !probe.isStandby())) {
+                    throw new CommandFailure(endpoint + " belongs to no standby cluster");
+                }
                 remote.requireUnused(MemberAddresses.newMember(config).raftAddress());
                 JoinFiles.write(starter, config, joining(config, remote), remote);
             } else {

@@ -5,9 +5,10 @@
 /// - Operating a cluster: [StatusCommand], [BackupCommand], [RestoreCommand], [RecoverCommand],
 ///   [TokenCommand], [CertificateCommand], [SettingsCommand], [MoveInCommand].
 /// - Reading an archive: [ArchiveCommand], [ArchiveOptions], [ProgressBar].
+/// - A second site: [SiteCommand], [SiteTarget], [StandbySource].
 /// - Talking to a node: [RemoteAdmin], [ConnectionOptions], [NodeReport].
 /// - Local clusters: [ClusterCommand], [LocalCluster], [ClusterFolder], [ClusterNode],
-///   [NewCluster], [LocalJoin], [LocalRecovery], [LaunchCommand], [OsProcess].
+///   [NewCluster], [StartOptions], [LocalJoin], [LocalRecovery], [LaunchCommand], [OsProcess].
 /// - Error messages: [CommandFailure], [UsageErrors], [ConnectionErrors], [FileErrors].
 /// - The build's training run: [WarmupCommand], [WarmupLoad], [WarmupSql]. Before it, [UnsignJars]
 ///   makes all libraries fit for the class cache.

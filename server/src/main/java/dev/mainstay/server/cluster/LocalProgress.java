@@ -52,7 +52,7 @@ record LocalProgress(
                 Math.max(applied.index(), Math.min(status.flushed().value(), committed)),
                 applied,
                 paused == null ? applied : paused,
-                paused == null ? gateway.stalenessMillis() : -1,
+                paused == null ? gateway.reportedStalenessMillis() : -1,
                 isCopying,
                 Feature.NEWEST_FORMAT,
                 rate,

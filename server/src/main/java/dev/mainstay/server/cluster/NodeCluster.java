@@ -300,11 +300,10 @@ public final class NodeCluster implements Cluster {
         boolean isReplica = gateway.membership().isReplica(old.id());
         var upstream = gateway.membership().upstreams().get(old.id());
         requirePrimary();
-        if (upstream != null) {
-            var _ = member(upstream);
-        }
         remove(name);
-        return upstream == null ? announce(next, isReplica) : announceCascading(next, upstream);
+        return upstream == null || gateway.membership().named(upstream).isEmpty()
+                ? announce(next, isReplica)
+                : announceCascading(next, upstream);
     }
 
     /// @param leaving a member whose address counts as free

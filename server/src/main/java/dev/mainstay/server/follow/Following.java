@@ -53,6 +53,22 @@ public record Following(
                 upstream, members, sources, site, removed, isRegistered, isReplaceable);
     }
 
+    /// Returns this standby with what a fellow node knows of the primary.
+    Following withPrimaryOf(Following fellow) {
+        return new Following(
+                upstream,
+                fellow.primary,
+                fellow.sources,
+                site,
+                removed,
+                isRegistered,
+                isReplaceable || !fellow.sources.equals(sources));
+    }
+
+    public boolean followsArchive() {
+        return sources.stream().anyMatch(ArchiveSource::isArchive);
+    }
+
     Following registered() {
         return new Following(upstream, primary, sources, site, removed, true, isReplaceable);
     }
@@ -68,7 +84,7 @@ public record Following(
 
     /// Returns a standby that also knows these nodes and removals. Two nodes that exchange what
     /// they know end up with the same site, in whatever order they do so.
-    Following withNodes(Membership nodes, Set<MemberId> gone) {
+    public Following withNodes(Membership nodes, Set<MemberId> gone) {
         var all = new HashSet<>(removed);
         all.addAll(gone);
         return new Following(

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,8 @@ public record Probe(
 
     /// Long enough for a new TLS connection to a distant site.
     private static final long TIMEOUT_MILLIS = 2_000;
+
+    private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// @param cluster the cluster that the node must belong to; 0 for any
     /// @param after the last index that the asking node has; -1 if it needs no entries
@@ -107,6 +110,19 @@ public record Probe(
         var answers = new LinkedHashMap<String, Probe>();
         open.forEach(
                 (address, answer) -> answer.join().ifPresent(probe -> answers.put(address, probe)));
+        return answers;
+    }
+
+    /// Like [#askAll], but asks the silent nodes again after a moment. A connection to a node that
+    /// has just come back fails at once, until it is opened anew.
+    public static Map<String, Probe> askAllTwice(
+            Collection<String> addresses, Function<String, Channel> channels, long cluster) {
+        var answers = askAll(addresses, channels, cluster);
+        var silent = addresses.stream().filter(address -> !answers.containsKey(address)).toList();
+        if (!silent.isEmpty()) {
+            LockSupport.parkNanos(RECONNECT_NANOS);
+            answers.putAll(askAll(silent, channels, cluster));
+        }
         return answers;
     }
 

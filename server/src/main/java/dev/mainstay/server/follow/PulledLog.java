@@ -4,13 +4,10 @@ import dev.mainstay.consensus.CommittedEntry;
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.EntrySource;
 import dev.mainstay.consensus.Footprint;
-import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
-import dev.mainstay.consensus.LogPosition;
-import dev.mainstay.consensus.LogSettings;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.MemberStatus;
@@ -22,13 +19,10 @@ import dev.mainstay.consensus.ReadIndexRounds;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.Role;
 import dev.mainstay.server.gateway.CascadingReplicas;
-import dev.mainstay.server.group.GroupStateMachine;
 import dev.mainstay.server.group.SettingCache;
 import dev.mainstay.server.group.Timelines;
-import dev.mainstay.server.peer.PeerLinks;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +33,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The [ReplicatedLog] of a node that is no Raft member: a cascading replica, or a node of a
@@ -57,44 +50,7 @@ public final class PulledLog implements ReplicatedLog {
     /// How long the last leader counts as known, while no upstream is live.
     private static final long LEADER_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-    /// Makes the states that this node needs when its history and its upstream's part.
-    public interface Images {
-        /// Returns a directory with the current state, whose position is set back to `fork`.
-        Path rewind(LogPosition fork) throws IOException;
-
-        /// Saves the current state for the operator, because it is about to be replaced.
-        void saveDiverged() throws IOException;
-    }
-
-    /// The parts of the node that this log uses.
-    ///
-    /// @param proofs receives a time before which everything that was committed has been applied
-    public record Parts(
-            Identity identity,
-            Member self,
-            LogSettings settings,
-            FollowFile file,
-            GroupStateMachine machine,
-            PeerLinks links,
-            Images images,
-            LongConsumer proofs) {
-
-        long cluster() {
-            return identity.group();
-        }
-
-        long index() {
-            return machine.appliedIndex().get();
-        }
-
-        Continuation continuation(Timelines source, boolean isForced) {
-            try (var view = machine.store().openReadView()) {
-                return Continuation.of(view, source, isForced || file.get().isReplaceable());
-            }
-        }
-    }
-
-    private final Parts parts;
+    private final PullParts parts;
     private final MemberId self;
     private final boolean isStandby;
     private final LogListener listener;
@@ -121,20 +77,26 @@ public final class PulledLog implements ReplicatedLog {
     private volatile boolean isClosed;
 
     /// Opens the log, and applies the entries that the state had not flushed.
-    public PulledLog(Parts parts, LogListener listener) throws IOException {
+    public PulledLog(PullParts parts, LogListener listener) throws IOException {
         this.parts = parts;
-        this.self = parts.self.id();
+        this.self = parts.self().id();
         this.listener = listener;
-        isStandby = parts.file.get().isStandby();
-        membership = membershipOf(parts.file.get());
-        replayer = new Replayer(parts.machine, parts.settings, parts.identity.pulledDirectory());
-        DurableFiles.syncDirectory(parts.settings.directory());
-        parts.identity.consumeBootstrap();
+        isStandby = parts.file().get().isStandby();
+        membership = membershipOf(parts.file().get());
+        replayer =
+                new Replayer(parts.machine(), parts.settings(), parts.identity().pulledDirectory());
+        DurableFiles.syncDirectory(parts.settings().directory());
+        parts.identity().consumeBootstrap();
         puller = new Puller(parts, replayer, this::onProgress);
-        rounds = new ReadIndexRounds(new Reader(), parts.links, timer, READ_INDEX_TIMEOUT);
-        cascading = new CascadingReplicas(parts.cluster(), parts.machine::store);
-        timelines = new SettingCache<>(parts.machine::store, Timelines::of);
-        founders = new SettingCache<>(parts.machine::store, Founders::of);
+        rounds =
+                new ReadIndexRounds(
+                        new PrimaryLeader(self, parts.file(), this::primaryLeader),
+                        parts.links(),
+                        timer,
+                        READ_INDEX_TIMEOUT);
+        cascading = new CascadingReplicas(parts.cluster(), parts.machine()::store);
+        timelines = new SettingCache<>(parts.machine()::store, Timelines::of);
+        founders = new SettingCache<>(parts.machine()::store, Founders::of);
         replayer.recover();
     }
 
@@ -196,7 +158,7 @@ public final class PulledLog implements ReplicatedLog {
     }
 
     private synchronized void notifyListener() {
-        var following = parts.file.get();
+        var following = parts.file().get();
         if (!following.equals(reportedFollowing)) {
             reportedFollowing = following;
             membership = membershipOf(following);
@@ -211,17 +173,17 @@ public final class PulledLog implements ReplicatedLog {
 
     /// Retires this node once its cluster has removed it.
     private void checkRemoval() throws IOException {
-        var following = parts.file.get();
+        var following = parts.file().get();
         // After a copy from an upstream that lags, the state may be older than the registration.
         boolean isListed =
                 !isStandby
                         && (cascading.registered().isCascading(self)
                                 || following.primary().isCascading(self));
         if (isListed && cascading.registered().isCascading(self)) {
-            parts.file.update(Following::registered);
+            parts.file().update(Following::registered);
         }
         if (following.removed().contains(self) || (following.isRegistered() && !isListed)) {
-            parts.identity.retire();
+            parts.identity().retire();
             isClosed = true;
             puller.stop();
             listener.removed();
@@ -229,7 +191,7 @@ public final class PulledLog implements ReplicatedLog {
     }
 
     public FollowFile file() {
-        return parts.file;
+        return parts.file();
     }
 
     /// Returns whether the state names this node as one of the [Founders]. It then pulls no more.
@@ -238,8 +200,11 @@ public final class PulledLog implements ReplicatedLog {
     }
 
     /// Stops applying entries for a while, so that the site's most advanced node can be found. A
-    /// time of zero ends the pause.
-    public void pause(Duration time) {
+    /// time of zero ends the pause. A node that follows an archive first reads it to the end.
+    public void pause(Duration time) throws InterruptedException {
+        if (time.isPositive()) {
+            puller.awaitEndOfArchive();
+        }
         puller.pause(time);
     }
 
@@ -257,7 +222,7 @@ public final class PulledLog implements ReplicatedLog {
     public void promote(Function<ReadView, CommittedEntry> entry) throws IOException {
         synchronized (replayer) {
             if (!isPromoted()) {
-                try (var view = parts.machine.store().openReadView()) {
+                try (var view = parts.machine().store().openReadView()) {
                     replayer.append(List.of(entry.apply(view)));
                 }
                 puller.stop();
@@ -272,16 +237,16 @@ public final class PulledLog implements ReplicatedLog {
     SourceState state(boolean isIntact) {
         return new SourceState(
                 self,
-                isIntact && puller.isLive(),
+                isIntact && puller.isLive() && !parts.file().get().isReplaceable(),
                 term(),
                 primaryLeader(),
-                parts.file.get().primary(),
+                parts.file().get().primary(),
                 timelines.get());
     }
 
     private long term() {
         var live = puller.lastLive();
-        return Math.max(parts.machine.store().position().term(), live == null ? 0 : live.term());
+        return Math.max(parts.machine().store().position().term(), live == null ? 0 : live.term());
     }
 
     private @Nullable MemberId primaryLeader() {
@@ -301,7 +266,7 @@ public final class PulledLog implements ReplicatedLog {
 
     @Override
     public PullStatus pullStatus() {
-        var following = parts.file.get();
+        var following = parts.file().get();
         var heard = puller.heard();
         boolean isServing = parts.index() >= 0 && !following.isReplaceable();
         if (heard == null) {
@@ -310,7 +275,10 @@ public final class PulledLog implements ReplicatedLog {
         var id = heard.state().id();
         var address =
                 following.site().with(heard.state().primary()).find(id).map(Member::sqlAddress);
-        var name = heard.from().candidate().isOutside() ? "primary/" + id.name() : id.name();
+        var name =
+                heard.from().candidate().isOutside() && heard.from().probe() != null
+                        ? "primary/" + id.name()
+                        : id.name();
         return new PullStatus(isStandby, name, address.orElse(null), puller.isLive(), isServing);
     }
 
@@ -350,40 +318,6 @@ public final class PulledLog implements ReplicatedLog {
         rounds.read(done);
     }
 
-    /// Tells [ReadIndexRounds] whom to ask.
-    private final class Reader implements ReadIndexRounds.LocalMember {
-        @Override
-        public MemberId self() {
-            return self;
-        }
-
-        @Override
-        public long term() {
-            return PulledLog.this.term();
-        }
-
-        @Override
-        public boolean isReady() {
-            return false;
-        }
-
-        @Override
-        public LogIndex committed() {
-            return replayer.applied();
-        }
-
-        @Override
-        public Membership membership() {
-            return parts.file.get().primary();
-        }
-
-        @Override
-        public @Nullable Member leader() {
-            var leader = primaryLeader();
-            return leader == null ? null : membership().find(leader).orElse(null);
-        }
-    }
-
     @Override
     public EntrySource entries() {
         return replayer;
@@ -414,7 +348,7 @@ public final class PulledLog implements ReplicatedLog {
                                 Math.max(
                                         0,
                                         puller.primary().lsn()
-                                                - parts.machine.store().position().lsn()));
+                                                - parts.machine().store().position().lsn()));
     }
 
     @Override

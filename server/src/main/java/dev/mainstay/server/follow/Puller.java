@@ -2,8 +2,10 @@ package dev.mainstay.server.follow;
 
 import dev.mainstay.consensus.CommittedEntry;
 import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.consensus.EntriesGoneException;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.ThrottledWarnings;
 import dev.mainstay.server.follow.UpstreamOrder.Candidate;
 import dev.mainstay.server.group.Timelines;
@@ -35,9 +37,14 @@ final class Puller {
 
     private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long POLL_MILLIS = 100;
+    private static final long ARCHIVE_POLL_MILLIS = 1_000;
+    private static final int ARCHIVE_BYTES = 1 << 20;
+    private static final MemberId ARCHIVE = new MemberId("archive", 0);
 
-    /// An upstream, with the answer for which it was chosen.
-    record Choice(Candidate candidate, Probe probe, Purpose purpose) {
+    /// An upstream.
+    ///
+    /// @param probe the answer for which it was chosen; null for an archive
+    record Choice(Candidate candidate, @Nullable Probe probe, Purpose purpose) {
 
         enum Purpose {
             /// A regular candidate, through which the leader's entries arrive.
@@ -54,7 +61,7 @@ final class Puller {
 
     private record Failure(Candidate candidate, long nanos) {}
 
-    private final PulledLog.Parts parts;
+    private final PullParts parts;
     private final Replayer replayer;
     private final Runnable onProgress;
     private final AtomicReference<@Nullable Choice> choice = new AtomicReference<>();
@@ -68,6 +75,7 @@ final class Puller {
     private volatile PrimaryPosition primary = PrimaryPosition.UNKNOWN;
     private volatile @Nullable Failure failure;
     private volatile boolean isCopying;
+    private volatile long archiveEndNanos = System.nanoTime();
 
     // Volatile: written by any thread.
     private volatile long pausedUntil = System.nanoTime();
@@ -78,7 +86,7 @@ final class Puller {
     private EntryBatch.@Nullable Proof pendingProof;
 
     /// @param onProgress runs on the pulling thread whenever the state or the upstream has changed
-    Puller(PulledLog.Parts parts, Replayer replayer, Runnable onProgress) {
+    Puller(PullParts parts, Replayer replayer, Runnable onProgress) {
         this.parts = parts;
         this.replayer = replayer;
         this.onProgress = onProgress;
@@ -174,8 +182,12 @@ final class Puller {
                 continue;
             }
             try {
-                prepare(current);
-                stream(current);
+                if (current.probe == null) {
+                    readArchive(current);
+                } else {
+                    prepare(current, current.probe);
+                    stream(current);
+                }
             } catch (IOException e) {
                 if (!isStopped && warnings.isDue()) {
                     LOG.warn(
@@ -199,8 +211,8 @@ final class Puller {
     }
 
     /// Brings the state to where the upstream's entries can be applied to it.
-    private void prepare(Choice current) throws IOException, InterruptedException {
-        var timelines = current.probe.state().timelines();
+    private void prepare(Choice current, Probe probe) throws IOException, InterruptedException {
+        var timelines = probe.state().timelines();
         var continuation =
                 parts.continuation(timelines, current.purpose == Choice.Purpose.PROMOTION);
         if (!mayGoOn(current) || continuation == Continuation.NONE) {
@@ -214,20 +226,27 @@ final class Puller {
                     "goes on from log index {}, where the other site took over",
                     fork.index().value());
             replayer.install(parts.images().rewind(fork));
-        } else if (continuation == Continuation.DIVERGED
-                || isCopyWanted
-                || !current.probe.hasEntries()) {
-            copy(current, continuation == Continuation.DIVERGED);
+        } else if (continuation == Continuation.DIVERGED || isCopyWanted || !probe.hasEntries()) {
+            copy(
+                    current,
+                    continuation == Continuation.DIVERGED,
+                    image -> parts.links().fetchCheckpoint(current.candidate.member(), image));
         }
         onProgress.run();
     }
 
-    private void copy(Choice from, boolean isDiverged) throws IOException, InterruptedException {
+    /// Writes a copy of the upstream's state into a directory.
+    private interface Download {
+        void into(Path image) throws IOException, InterruptedException;
+    }
+
+    private void copy(Choice from, boolean isDiverged, Download download)
+            throws IOException, InterruptedException {
         var image = parts.settings().directory().resolve("incoming");
         isCopying = true;
         try {
             LOG.info("takes a copy of the data from {}", from.candidate.member().grpcAddress());
-            var _ = parts.links().fetchCheckpoint(from.candidate.member(), image);
+            download.into(image);
             verify(image);
             if (isDiverged) {
                 parts.images().saveDiverged();
@@ -293,6 +312,62 @@ final class Puller {
         }
     }
 
+    private void readArchive(Choice current) throws IOException, InterruptedException {
+        try (var archive =
+                ArchiveSource.parse(current.candidate.member().grpcAddress())
+                        .open(parts.archive())) {
+            Download base =
+                    image -> {
+                        DurableFiles.deleteTree(image);
+                        var _ = archive.writeNewestBase(image);
+                    };
+            // Nothing proves that a state from elsewhere belongs to the archive's history.
+            if (mayGoOn(current) && (parts.index() < 0 || parts.file().get().isReplaceable())) {
+                copy(current, parts.index() >= 0, base);
+            }
+            while (mayGoOn(current)) {
+                long began = System.nanoTime();
+                try {
+                    var entries = archive.readAfter(replayer.applied(), ARCHIVE_BYTES);
+                    var store = parts.machine().store();
+                    var state =
+                            new SourceState(
+                                    ARCHIVE,
+                                    true,
+                                    store.position().term(),
+                                    null,
+                                    Membership.NONE,
+                                    Timelines.of(store));
+                    accept(
+                            current,
+                            replayer.hasRoom()
+                                    ? List.of(
+                                            new EntryBatch(
+                                                    state, PrimaryPosition.UNKNOWN, null, entries))
+                                    : noRoom());
+                    if (entries.isEmpty()) {
+                        archiveEndNanos = began;
+                        var _ = chosen.tryAcquire(ARCHIVE_POLL_MILLIS, TimeUnit.MILLISECONDS);
+                    }
+                } catch (EntriesGoneException _) {
+                    copy(current, false, base);
+                }
+            }
+        }
+    }
+
+    /// Waits until the archive has been read to an end that it had after this call began. Returns
+    /// at once if the node follows no archive, or cannot read it.
+    void awaitEndOfArchive() throws InterruptedException {
+        long began = System.nanoTime();
+        for (var now = choice.get();
+                now != null && now.probe == null && archiveEndNanos - began < 0;
+                now = choice.get()) {
+            chosen.release();
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
     private static List<EntryBatch> noRoom() throws IOException {
         throw new IOException("the disk of this node is full");
     }
@@ -344,7 +419,13 @@ final class Puller {
         if (isLive()) {
             liveNanos = System.nanoTime();
             if (!state.equals(lastLive) || parts.file().get().isReplaceable()) {
-                parts.file().update(following -> following.withPrimary(state.primary()).settled());
+                // The operator may have named another primary since this upstream was chosen.
+                parts.file()
+                        .update(following ->
+                                UpstreamOrder.of(following, parts.self().id(), null)
+                                                .contains(from.candidate)
+                                        ? following.withPrimary(state.primary()).settled()
+                                        : following);
                 lastLive = state;
             }
         }

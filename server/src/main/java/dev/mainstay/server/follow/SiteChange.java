@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// A standby has no log of its own, so each node keeps the list of nodes in its [FollowFile], and
 /// merges the others' lists into it. A change is done when a majority of the voters has it. Every
 /// promotion asks a majority, and so learns of the change.
-record SiteChange(PulledLog.Parts parts) {
+record SiteChange(PullParts parts) {
 
     private static final long POLL_MILLIS = 100;
 
@@ -70,7 +70,9 @@ record SiteChange(PulledLog.Parts parts) {
     private boolean isMajority(Membership site, Predicate<Following> agrees) {
         var addresses = site.voters().stream().map(Member::grpcAddress).toList();
         long count =
-                Probe.askAll(addresses, parts.links()::channel, parts.cluster()).values().stream()
+                Probe.askAllTwice(addresses, parts.links()::channel, parts.cluster())
+                        .values()
+                        .stream()
                         .filter(probe -> site.find(probe.state().id()).isPresent())
                         .map(Probe::following)
                         .filter(theirs -> theirs != null && agrees.test(theirs))

@@ -26,6 +26,10 @@ final class UpstreamOrder {
             return new Candidate(member, false);
         }
 
+        boolean isArchive() {
+            return ArchiveSource.isArchive(member.grpcAddress());
+        }
+
         /// Returns whether an answer comes from this node, and not from another at its address.
         boolean matches(SourceState answer) {
             return isOutside || member.id().equals(answer.id());

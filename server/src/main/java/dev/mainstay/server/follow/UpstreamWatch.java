@@ -3,6 +3,7 @@ package dev.mainstay.server.follow;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.server.follow.Puller.Choice;
 import dev.mainstay.server.follow.UpstreamOrder.Candidate;
+import dev.mainstay.server.group.Timelines;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,7 +28,7 @@ final class UpstreamWatch {
     /// How long an empty node waits for a better candidate to come up, since a copy is expensive.
     private static final long FIRST_COPY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final PulledLog.Parts parts;
+    private final PullParts parts;
     private final Puller puller;
     private final long startedNanos = System.nanoTime();
     private long probedNanos = startedNanos - PROBE_NANOS;
@@ -41,7 +42,7 @@ final class UpstreamWatch {
     /// The last answer of each other node of a standby cluster that answers.
     private final Map<Member, Probe> site = new HashMap<>();
 
-    UpstreamWatch(PulledLog.Parts parts, Puller puller) {
+    UpstreamWatch(PullParts parts, Puller puller) {
         this.parts = parts;
         this.puller = puller;
     }
@@ -52,7 +53,8 @@ final class UpstreamWatch {
         var current = puller.choice();
         int rank = current == null ? -1 : candidates.indexOf(current.candidate());
         boolean isHealthy = rank >= 0 && puller.wasLiveRecently();
-        boolean isDue = !isHealthy || System.nanoTime() - probedNanos >= PROBE_NANOS;
+        boolean isDue =
+                !isHealthy || puller.isPaused() || System.nanoTime() - probedNanos >= PROBE_NANOS;
         if (following.isStandby()) {
             exchangeSite(isDue);
         }
@@ -70,6 +72,9 @@ final class UpstreamWatch {
     }
 
     private CompletableFuture<Optional<Probe>> probe(Candidate candidate, long index) {
+        if (candidate.isArchive()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
         var request = new Probe.Request(parts.cluster(), index, 0);
         return Probe.start(parts.links().channel(candidate.member()), request)
                 .thenApply(answer -> answer.filter(probe -> candidate.matches(probe.state())));
@@ -95,12 +100,21 @@ final class UpstreamWatch {
     }
 
     private void merge(Member other, @Nullable Probe answer) throws IOException {
-        var theirs =
-                answer == null || !answer.state().id().equals(other.id())
-                        ? null
-                        : answer.following();
-        if (theirs != null && theirs.isStandby()) {
-            parts.file().update(own -> own.withNodes(theirs.site(), theirs.removed()));
+        var theirs = answer == null ? null : answer.following();
+        if (answer == null
+                || theirs == null
+                || !theirs.isStandby()
+                || !answer.state().id().equals(other.id())) {
+            return;
+        }
+        parts.file().update(own -> own.withNodes(theirs.site(), theirs.removed()));
+        // This node may have been down when the site was pointed at another primary.
+        int newer =
+                answer.state().timelines().number()
+                        - Timelines.of(parts.machine().store()).number();
+        boolean isBetterInformed = newer > 0 || (newer == 0 && !puller.wasLiveRecently());
+        if (answer.state().isLive() && isBetterInformed) {
+            parts.file().update(own -> own.isReplaceable() ? own : own.withPrimaryOf(theirs));
         }
     }
 
@@ -165,6 +179,9 @@ final class UpstreamWatch {
                     return;
                 }
                 forCopy = forCopy == null ? choice : forCopy;
+            } else if (candidates.get(i).isArchive()) {
+                puller.follow(new Choice(candidates.get(i), null, Choice.Purpose.UPSTREAM));
+                return;
             } else if (index < 0 && !candidates.get(i).isOutside() && isWorthWaiting(probe)) {
                 return;
             } else if (probe != null) {

@@ -6,7 +6,8 @@
 /// - Messages: [FollowProtocol], [PullRequest], [EntryBatch], [SourceState], [PrimaryPosition].
 /// - Choosing an upstream: [UpstreamOrder] lists the candidates, [UpstreamWatch] picks one, and
 ///   [Continuation] says how this node's state can go on from it.
-/// - Pulling: [Puller] reads an [UpstreamStream] into the [Replayer].
+/// - Pulling: [Puller] reads an [UpstreamStream] or an [ArchiveSource] into the [Replayer].
+///   [PullParts] is what they need of the node, and [PrimaryLeader] serves strict reads.
 /// - On disk: [Following] and [FollowFile] say whom the node follows, and [Founders] who takes part
 ///   in a promotion. [SiteChange] changes the nodes of a standby cluster.
 @NullMarked

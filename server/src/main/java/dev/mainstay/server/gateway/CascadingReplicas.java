@@ -35,7 +35,8 @@ public final class CascadingReplicas {
         registered = new SettingCache<>(store, this::read);
     }
 
-    private String prefix() {
+    /// Returns how the names of the settings begin.
+    public String prefix() {
         return "replica." + HexFormat.of().toHexDigits(cluster) + ".";
     }
 

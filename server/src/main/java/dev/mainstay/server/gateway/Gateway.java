@@ -109,6 +109,12 @@ public interface Gateway {
     /// Returns an upper bound on the staleness of this node's state; -1 before the first proof.
     long stalenessMillis();
 
+    /// Like [#stalenessMillis], for monitoring. A node that pulls its entries reports what its
+    /// upstream has proven, and does not ask the leader.
+    default long reportedStalenessMillis() {
+        return stalenessMillis();
+    }
+
     /// Calls `ready` on the event loop once [#stalenessMillis] is at most `millis`.
     void whenFresh(long millis, long deadline, Consumer<Readiness> ready);
 

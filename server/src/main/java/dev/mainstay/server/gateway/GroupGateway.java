@@ -314,6 +314,11 @@ public final class GroupGateway implements Gateway {
         return isFenced() ? -1 : parts().reads.provenStalenessMillis();
     }
 
+    @Override
+    public long reportedStalenessMillis() {
+        return pullStatus() == null ? stalenessMillis() : provenStalenessMillis();
+    }
+
     /// Records that this node has everything that was committed before `nanos`.
     public void markProven(long nanos) {
         parts().freshness.markProven(nanos);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The settings are replicated, so every leader knows them, through whichever node the member
 /// joins.
-final class MemberAnnouncements {
+public final class MemberAnnouncements {
 
     /// Marks a member that will join without a vote.
     private static final String REPLICA = "replica";
@@ -26,7 +26,7 @@ final class MemberAnnouncements {
     /// Precedes the name of the member that a cascading replica will follow.
     private static final String UPSTREAM = "upstream ";
 
-    private static final String PREFIX = "member.";
+    public static final String PREFIX = "member.";
 
     /// Changes a replicated setting, and blocks until it is stored.
     interface Settings {

@@ -8,6 +8,7 @@ import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -19,21 +20,24 @@ public final class WriteFence {
     /// The value of the fence's setting.
     ///
     /// @param id a random number; 0 if there is no fence
-    /// @param isPlanned whether a switchover has set the fence; otherwise the cluster found that a
-    ///   standby had been promoted
-    public record Value(long id, boolean isPlanned) {
+    /// @param target for a switchover, the gRPC address of a node of the standby that takes over;
+    ///   empty if the cluster found that a standby had been promoted
+    public record Value(long id, String target) {
 
-        public static final Value NONE = new Value(0, false);
+        public static final Value NONE = new Value(0, "");
+
+        /// Returns a new fence.
+        public static Value to(String target) {
+            return new Value(new SecureRandom().nextLong() | 1, target);
+        }
 
         public static Value of(ReadView view) {
             var words = SettingCache.text(view, Fence.SETTING).split(" ", -1);
-            return words.length < 2
-                    ? NONE
-                    : new Value(Long.parseLong(words[0]), Boolean.parseBoolean(words[1]));
+            return words.length < 2 ? NONE : new Value(Long.parseLong(words[0]), words[1]);
         }
 
         public byte[] bytes() {
-            return (id + " " + isPlanned).getBytes(StandardCharsets.UTF_8);
+            return (id + " " + target).getBytes(StandardCharsets.UTF_8);
         }
     }
 
@@ -61,6 +65,10 @@ public final class WriteFence {
     /// Makes this node act as fenced, whether or not its group has a majority to store the fence.
     public void setSuperseded(boolean isSuperseded) {
         this.isSuperseded = isSuperseded;
+    }
+
+    public boolean isSuperseded() {
+        return isSuperseded;
     }
 
     public boolean isFenced() {

@@ -7,7 +7,7 @@
 /// - Reads: [ReadBarriers], [Readiness], [Freshness], [CatchUpCheck].
 /// - Leases: [Leases], [GroupLeases], [LeaseClock], [LeaseExpiry].
 /// - Members: [Members], [GroupMembers], [MemberChange], [MemberAnnouncements], [FormatGate],
-///   [MemberReports], [CascadingReplicas], [Downstream].
+///   [MemberReports], [CascadingReplicas], [Downstream], [StandbyAddresses].
 /// - Old data: [Retention], [FullDiskPoll], [HistoryLimits], [SeenRevisions], [BoundedClock].
 /// - Wiring: [GroupListener], [Leadership], [GatewayScheduler], [PeerCalls].
 ///

@@ -13,6 +13,8 @@ import dev.mainstay.statemachine.storage.StorageFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +47,9 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     private final LogHolds holds;
     private final long firstMicros;
     private final RecentTimes applyTimes = new RecentTimes();
+
+    /// The stores that a checkpoint has replaced, and that are still open.
+    private final Set<Store> replaced = ConcurrentHashMap.newKeySet();
 
     /// Volatile: replaced by the apply thread, read by all.
     private volatile Store store;
@@ -193,6 +198,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         store = openCurrent();
         // A thread that fetched the old store a moment ago may still open a view of it. Open views
         // and cursors keep it alive; its files are deleted when the last one closes.
+        replaced.add(old);
         later.accept(() -> closeReplaced(old));
         long index = store.position().index();
         applied.rewind(index);
@@ -201,9 +207,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     }
 
     /// Closes a replaced store. A failure to flush it is harmless, because it is no longer needed.
-    private static void closeReplaced(Store old) {
+    private void closeReplaced(Store old) {
         try {
-            old.close();
+            if (replaced.remove(old)) {
+                old.close();
+            }
         } catch (StorageFailure e) {
             LOG.info("the replaced state could not be written: {}", e.toString());
         }
@@ -216,6 +224,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
     @Override
     public void close() {
+        List.copyOf(replaced).forEach(this::closeReplaced);
         store.close();
     }
 

@@ -24,7 +24,8 @@ public record Timelines(List<Timeline> promotions) {
 
     /// @param fork the last entry that this timeline shares with the one before
     /// @param fence the id of the fence under which the state was at the fork; 0 for none
-    public record Timeline(long id, LogPosition fork, long fence) {}
+    /// @param term the term of the promotion's entry, which follows the fork
+    public record Timeline(long id, LogPosition fork, long fence, long term) {}
 
     public Timelines {
         promotions = List.copyOf(promotions);
@@ -45,14 +46,23 @@ public record Timelines(List<Timeline> promotions) {
         for (var line : text.lines().toList()) {
             var numbers = Arrays.stream(line.split(" ", -1)).mapToLong(Long::parseLong).toArray();
             var fork = new LogPosition(numbers[1], new LogIndex(numbers[2]));
-            promotions.add(new Timeline(numbers[0], fork, numbers[3]));
+            promotions.add(new Timeline(numbers[0], fork, numbers[3], numbers[4]));
         }
         return new Timelines(promotions);
     }
 
     public String text() {
         return promotions.stream()
-                .map(t -> t.id + " " + t.fork.term() + " " + t.fork.index().value() + " " + t.fence)
+                .map(t ->
+                        t.id
+                                + " "
+                                + t.fork.term()
+                                + " "
+                                + t.fork.index().value()
+                                + " "
+                                + t.fence
+                                + " "
+                                + t.term)
                 .collect(Collectors.joining("\n"));
     }
 

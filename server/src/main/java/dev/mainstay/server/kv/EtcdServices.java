@@ -116,7 +116,7 @@ public final class EtcdServices {
     /// On the leader, creates missing SQL roles for users, and the token key. Call this
     /// periodically, on a thread that may block.
     public void syncUsers() throws InterruptedException {
-        if (gateway.status().isReady()) {
+        if (gateway.status().isReady() && !gateway.isReadOnly()) {
             accountStore.createMissingRoles();
             accountStore.prepareTokenKey();
         }

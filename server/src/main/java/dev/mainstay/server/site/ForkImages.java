@@ -3,11 +3,14 @@ package dev.mainstay.server.site;
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.server.backup.StateImage;
-import dev.mainstay.server.follow.PulledLog;
+import dev.mainstay.server.follow.PullParts;
 import dev.mainstay.server.group.Timelines;
 import dev.mainstay.statemachine.Store;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +19,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param directory the node's data directory
 public record ForkImages(Path directory, long cluster, Supplier<Store> store)
-        implements PulledLog.Images {
+        implements PullParts.Images {
 
     private static final Logger LOG = LoggerFactory.getLogger(ForkImages.class);
 
@@ -52,5 +55,14 @@ public record ForkImages(Path directory, long cluster, Supplier<Store> store)
                 "this node's history has parted from its primary's. Its data are kept in {}, which"
                         + " mainstay restore opens",
                 file);
+    }
+
+    /// Returns the newest backup that [#saveDiverged] has written.
+    Optional<Path> newestDiverged() throws IOException {
+        try (var files = Files.list(directory)) {
+            return files.filter(
+                            file -> file.getFileName().toString().matches("diverged-.*\\.backup"))
+                    .max(Comparator.comparingLong(file -> file.toFile().lastModified()));
+        }
     }
 }

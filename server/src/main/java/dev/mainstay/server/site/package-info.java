@@ -1,7 +1,13 @@
 /// A second site: promoting a standby cluster, switching between the sites, and fencing an old
-/// primary. `server.follow` does the replication.
+/// primary. `server.follow` does the replication. Start at [SiteService].
 ///
-/// - [ForkImages] sets a fenced state back, and saves a diverged one.
+/// - On a standby: [Promotion] with its [PromotionEntry], and [SiteSwitchover].
+/// - On a primary: [Fencing], and [SiteWatch], which notices that another site has taken over.
+/// - A node changes sides by a [RoleChange], under one of the [SiteIds]. [ForkImages] sets a fenced
+///   state back, and saves a diverged one.
+/// - [SiteNode] is what all of them need of the node.
+///
+/// Everything here may block, and runs on upkeep threads or virtual threads.
 @NullMarked
 package dev.mainstay.server.site;
 

@@ -1,6 +1,5 @@
 package dev.mainstay.server.trust;
 
-import dev.mainstay.consensus.Member;
 import dev.mainstay.server.admin.AuthoritySharing;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
@@ -36,7 +35,7 @@ public final class AuthorityReplication {
 
     /// Reloads the TLS files, and offers the authority's keys to the other members. Called about
     /// every second by a thread that may block.
-    public void run(Gateway gateway, Function<Member, Channel> channels) {
+    public void run(Gateway gateway, Function<String, Channel> channels) {
         if (tls == null || sharing == null) {
             return;
         }

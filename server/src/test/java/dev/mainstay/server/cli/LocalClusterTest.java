@@ -72,8 +72,7 @@ class LocalClusterTest {
         cluster.stop();
         assertThat(states()).containsOnly(OsProcess.State.GONE);
 
-        assertThat(cluster.start(new LocalCluster.StartOptions(null, null, Map.of(), null)))
-                .isZero();
+        assertThat(cluster.start(new StartOptions(null, null, Map.of(), null, null))).isZero();
         assertThat(members(3)).isEqualTo(members);
     }
 
@@ -140,8 +139,7 @@ class LocalClusterTest {
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContaining("FATAL the data directory belongs to no member");
         assertThat(cluster.node(2).lastLine()).contains("FATAL");
-        assertThat(cluster.start(new LocalCluster.StartOptions(null, null, Map.of(), null)))
-                .isEqualTo(1);
+        assertThat(cluster.start(new StartOptions(null, null, Map.of(), null, null))).isEqualTo(1);
         assertThat(cluster.node(0).isRunning()).isTrue();
     }
 
@@ -151,8 +149,7 @@ class LocalClusterTest {
         cluster.stop();
         FakeNode.remove(cluster.node(2).config().directory());
 
-        assertThat(cluster.start(new LocalCluster.StartOptions(null, null, Map.of(), null)))
-                .isZero();
+        assertThat(cluster.start(new StartOptions(null, null, Map.of(), null, null))).isZero();
 
         assertThat(cluster.node(2).isRunning()).isFalse();
         assertThat(cluster.node(0).isRunning()).isTrue();
@@ -190,11 +187,11 @@ class LocalClusterTest {
 
     @Test
     void settings_reachTheNodes_alsoLater_andOtherShapesAreRefused() throws Exception {
-        cluster.start(new LocalCluster.StartOptions(1, basePort, Map.of("kv.txn_ops", "77"), null));
+        cluster.start(new StartOptions(1, basePort, Map.of("kv.txn_ops", "77"), null, null));
         assertThat(cluster.node(0).config().limits().txnOpsMax()).isEqualTo(77);
         cluster.stop();
 
-        cluster.start(new LocalCluster.StartOptions(1, null, Map.of("disk.reserve", "0"), null));
+        cluster.start(new StartOptions(1, null, Map.of("disk.reserve", "0"), null, null));
 
         assertThat(cluster.node(0).config().limits().txnOpsMax()).isEqualTo(77);
         assertThat(cluster.node(0).config().raft().diskReserveBytes()).isZero();
@@ -208,7 +205,7 @@ class LocalClusterTest {
     void settingsThatMoveTheNodes_areRefused_andChangeNothing(String host, String why)
             throws Exception {
         start(1);
-        var wish = new LocalCluster.StartOptions(null, null, Map.of("listen.host", host), null);
+        var wish = new StartOptions(null, null, Map.of("listen.host", host), null, null);
 
         assertThatThrownBy(() -> cluster.start(wish)).hasMessageContaining(why);
 
@@ -237,7 +234,7 @@ class LocalClusterTest {
     }
 
     private int start(int nodes) throws Exception {
-        return cluster.start(new LocalCluster.StartOptions(nodes, basePort, Map.of(), null));
+        return cluster.start(new StartOptions(nodes, basePort, Map.of(), null, null));
     }
 
     private List<OsProcess.State> states() throws Exception {

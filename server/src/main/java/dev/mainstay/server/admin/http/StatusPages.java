@@ -108,7 +108,7 @@ final class StatusPages {
         own.put("applied", status.applied().value());
         own.put("lag", health.lagEntries());
         own.put("revision", gateway.store().position().revision());
-        own.put("staleness_ms", gateway.stalenessMillis());
+        own.put("staleness_ms", gateway.reportedStalenessMillis());
         own.put("disk_full", gateway.isDiskFull());
         return own;
     }

@@ -1,0 +1,35 @@
+package dev.mainstay.consensus.ratis;
+
+import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.consensus.Identity;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Prepares the Raft files in the data directory of a stopped node, for a change of its role.
+public final class RaftFiles {
+
+    private RaftFiles() {}
+
+    /// Deletes the log, the vote and the configuration. The member that they belonged to must never
+    /// run again.
+    public static void erase(Path directory) throws IOException {
+        for (var name : List.of("raft", "vote", "configuration", "adopted", "incoming")) {
+            DurableFiles.deleteTree(directory.resolve(name));
+        }
+        DurableFiles.syncDirectory(directory);
+    }
+
+    /// Makes a member that has never run start in `term`, so that the terms of its group go on from
+    /// those in its state.
+    public static void startIn(Identity identity, long term) throws IOException {
+        Files.createDirectories(identity.currentDirectory());
+        var vote = "term=%d\nvotedFor=\n".formatted(term).getBytes(StandardCharsets.UTF_8);
+        DurableFiles.replace(identity.currentDirectory().resolve("raft-meta"), vote);
+        for (var directory : identity.logDirectories()) {
+            DurableFiles.syncDirectory(directory);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package dev.mainstay.server;
+
+import dev.mainstay.consensus.CannotStartException;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.transport.Halt;
+import java.io.IOException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a [Node], and restarts it within the process when its site changes sides. Thread-safe.
+final class NodeRunner implements AutoCloseable {
+
+    /// How long the threads of a closed node may take to notice that it is closed.
+    private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private final NodeConfig config;
+
+    /// Null before the start, and after the close. Guarded by `this`.
+    private @Nullable Node node;
+
+    /// Volatile: written by the thread that restarts the node.
+    private volatile long restartedNanos = System.nanoTime() - LINGER_NANOS;
+
+    NodeRunner(NodeConfig config) {
+        this.config = config;
+    }
+
+    synchronized MemberId start() throws IOException, CannotStartException {
+        var started =
+                Node.start(config, () -> Thread.ofPlatform().name("restart").start(this::restart));
+        node = started;
+        return started.member();
+    }
+
+    private synchronized void restart() {
+        if (node != null) {
+            restartedNanos = System.nanoTime();
+            close();
+            try {
+                var _ = start();
+            } catch (IOException | CannotStartException | RuntimeException e) {
+                Halt.now("cannot start in the new role: " + e.getMessage(), e);
+            }
+        }
+    }
+
+    /// Returns whether a thread has died only because the node that it worked for was just closed.
+    boolean isLeftOver(Throwable failure) {
+        return System.nanoTime() - restartedNanos < LINGER_NANOS
+                && failure instanceof RejectedExecutionException;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (node != null) {
+            node.close();
+            node = null;
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package dev.mainstay.server.cli;
+
+import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.Membership;
+import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.follow.ArchiveSource;
+import dev.mainstay.server.follow.FollowFile;
+import dev.mainstay.server.follow.Following;
+import dev.mainstay.server.follow.Probe;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The primary that `--standby-of` names.
+///
+/// @param sources gRPC addresses of its nodes, or its archive
+record StandbySource(long cluster, List<String> sources) {
+
+    static final String DESCRIPTION =
+            "First start: create a standby cluster. PRIMARY is gRPC addresses of the primary's"
+                    + " nodes, separated by commas, or the URL of its archive.";
+
+    /// Checks that the primary can have a standby, and learns its id.
+    ///
+    /// @param config the configuration of a node of the standby
+    static StandbySource resolve(String option, NodeConfig config)
+            throws CommandFailure, IOException {
+        if (ArchiveSource.isArchive(option)) {
+            var archive = ArchiveSource.parse(option).resolve(config.archive());
+            return new StandbySource(archive.cluster(), List.of(archive.source()));
+        }
+        var addresses = addresses(option);
+        var failures = new ArrayList<String>();
+        for (var address : addresses) {
+            try (var remote =
+                    new RemoteAdmin(address, ConnectionOptions.of(config.security(), null))) {
+                return new StandbySource(check(address, remote.probe(0)).cluster(), addresses);
+            } catch (CommandFailure e) {
+                failures.add(e.getMessage());
+            }
+        }
+        throw new CommandFailure(String.join("; ", failures));
+    }
+
+    static List<String> addresses(String option) throws CommandFailure {
+        var addresses = new ArrayList<String>();
+        for (var endpoint : option.split(",", -1)) {
+            addresses.add(MemberAddresses.endpoint(endpoint));
+        }
+        return addresses;
+    }
+
+    private static Probe check(String address, @Nullable Probe primary) throws CommandFailure {
+        if (primary == null || !primary.isSupported()) {
+            throw new CommandFailure(
+                    address + " cannot have a standby until its upgrade is finished");
+        }
+        if (primary.isStandby()) {
+            throw new CommandFailure(
+                    address
+                            + " belongs to a standby cluster: name its primary, or join it with"
+                            + " --join");
+        }
+        return primary;
+    }
+
+    /// Writes the files with which an empty node starts as a node of the standby cluster `site`.
+    void write(NodeStarter starter, Path directory, MemberId self, List<Member> site)
+            throws IOException {
+        FollowFile.write(directory, Following.standby(sources, new Membership(site, List.of())));
+        starter.writeBootstrap(directory, new BootstrapOptions(cluster, self, List.of()));
+    }
+}

@@ -1,0 +1,200 @@
+package dev.mainstay.server.site;
+
+import dev.mainstay.consensus.LogOperationException;
+import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.MembershipText;
+import dev.mainstay.server.follow.PrimaryPosition;
+import dev.mainstay.server.follow.Probe;
+import dev.mainstay.server.follow.PulledLog;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/// One attempt to promote a standby cluster, run by the node that the operator has asked.
+///
+/// 1. [#prepare] pauses the site's nodes, and finds the most advanced one. It needs a majority of
+///    the voters, and changes nothing durable: a pause ends by itself.
+/// 2. [#commit] has that node append the [PromotionEntry].
+///
+/// From then on the nodes need no coordinator. Each one that sees the entry at a fellow pulls the
+/// log up to it, and restarts as a member of the new Raft group ([SiteWatch]). So a crash leaves a
+/// standby, or a promotion that completes by itself. If the only node with the entry is down, a
+/// second attempt founds another group, and [SiteIds] lets only one of the two have a majority.
+final class Promotion {
+
+    private static final Duration PAUSE = Duration.ofSeconds(60);
+
+    /// A node may first have to read its archive to the end.
+    private static final Duration PAUSE_TIMEOUT = Duration.ofMinutes(30);
+
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
+
+    private final SiteNode node;
+    private final PulledLog log;
+
+    /// The site's standby nodes that answer, by address.
+    private Map<String, Probe> answers = Map.of();
+
+    /// The site for which `answers` were collected. Nodes that were silent then are not asked
+    /// again.
+    private Membership surveyed = Membership.NONE;
+
+    private boolean isUnderWay;
+
+    Promotion(SiteNode node) throws LogOperationException {
+        this.node = node;
+        log = node.standbyLog();
+    }
+
+    private Membership site() {
+        return log.file().get().site();
+    }
+
+    /// Asks the site's nodes, and fails unless a majority answers or a promotion is under way.
+    void survey() throws LogOperationException, IOException {
+        var known = Membership.NONE;
+        while (!known.equals(site())) {
+            known = site();
+            var all =
+                    node.probeTwice(
+                            known.equals(surveyed) ? answers.keySet() : SiteNode.addresses(known));
+            surveyed = known;
+            isUnderWay =
+                    all.values().stream()
+                            .anyMatch(probe -> probe.founders().find(node.self).isPresent());
+            all.values()
+                    .removeIf(probe ->
+                            !probe.isStandby() || site().find(probe.state().id()).isEmpty());
+            answers = all;
+            for (var probe : all.values()) {
+                var theirs = Objects.requireNonNull(probe.following());
+                log.file().update(own -> own.withNodes(theirs.site(), theirs.removed()));
+            }
+        }
+        if (!isUnderWay) {
+            requireMajority();
+        }
+    }
+
+    private void requireMajority() throws LogOperationException {
+        var voters = site().voters();
+        var silent =
+                voters.stream()
+                        .filter(voter -> !answers.containsKey(voter.grpcAddress()))
+                        .map(voter -> voter.id().name())
+                        .toList();
+        if (silent.size() * 2 >= voters.size()) {
+            throw SiteNode.refusal(
+                    ("no majority: %d of the standby's %d nodes do not answer (%s). Start them. If"
+                         + " they are lost for good: mainstay recover, on the survivor with the"
+                         + " newest data")
+                            .formatted(silent.size(), voters.size(), String.join(", ", silent)));
+        }
+    }
+
+    /// Returns whether an earlier attempt has appended its entry already.
+    boolean isUnderWay() {
+        return isUnderWay;
+    }
+
+    /// Returns whether a primary that takes writes reaches this site.
+    boolean isPrimaryAlive() {
+        return !log.file().get().followsArchive()
+                && answers.values().stream()
+                        .anyMatch(probe -> probe.state().isLive() && probe.fence() == 0);
+    }
+
+    /// Pauses the site, and returns its most advanced node.
+    Probe prepare() throws LogOperationException, IOException {
+        try {
+            pause(PAUSE, PAUSE_TIMEOUT);
+            survey();
+            answers.values().removeIf(probe -> !probe.isPaused());
+            if (isUnderWay) {
+                throw SiteNode.refusal("another promotion is under way");
+            }
+            requireMajority();
+            // The state of a node that has not followed its new primary yet may be that of an older
+            // one.
+            return answers.values().stream()
+                    .filter(probe -> probe.position().index() >= 0)
+                    .max(
+                            Comparator.comparing((Probe probe) ->
+                                            !Objects.requireNonNull(probe.following())
+                                                    .isReplaceable())
+                                    .thenComparingInt(probe -> probe.state().timelines().number())
+                                    .thenComparingLong(probe -> probe.position().index()))
+                    .orElseThrow(() ->
+                            SiteNode.refusal("no node of the standby has a copy of the data yet"));
+        } catch (LogOperationException e) {
+            cancel();
+            throw e;
+        }
+    }
+
+    /// Lets the site follow its primary again, instead of [#commit].
+    void cancel() {
+        pause(Duration.ZERO, CALL_TIMEOUT);
+    }
+
+    private void pause(Duration time, Duration timeout) {
+        var addresses = answers.keySet();
+        if (time.isPositive() && log.file().get().followsArchive()) {
+            // The pauses of the other nodes must not run out while one node reads the archive.
+            addresses.forEach(address -> pause(address, Duration.ofMillis(1), timeout));
+        }
+        addresses.forEach(address -> pause(address, time, CALL_TIMEOUT));
+    }
+
+    private void pause(String address, Duration time, Duration timeout) {
+        try {
+            var _ =
+                    node.call(
+                            address,
+                            "Pause",
+                            Map.of("millis", Long.toString(time.toMillis())),
+                            timeout);
+        } catch (LogOperationException _) {
+            // The next survey shows that this node is not paused.
+        }
+    }
+
+    /// Promotes the site from the state of `best`, and returns what the operator must know of
+    /// losses.
+    Map<String, String> commit(Probe best) throws LogOperationException {
+        long term =
+                answers.values().stream()
+                                .mapToLong(probe -> probe.state().term())
+                                .max()
+                                .orElseThrow()
+                        + 1;
+        var address = site().find(best.state().id()).orElseThrow().grpcAddress();
+        try {
+            var _ =
+                    node.call(
+                            address,
+                            "Promote",
+                            Map.of(
+                                    "founders",
+                                    MembershipText.format(site()),
+                                    "term",
+                                    Long.toString(term)),
+                            CALL_TIMEOUT);
+        } catch (LogOperationException e) {
+            throw SiteNode.refusal(
+                    "the promotion may have begun, so repeat the command: " + e.getMessage());
+        }
+        var primary =
+                answers.values().stream()
+                        .map(Probe::primary)
+                        .max(Comparator.comparingLong(PrimaryPosition::micros))
+                        .orElseThrow();
+        var report = new HashMap<>(SiteService.describe(best.position(), primary));
+        report.put("node", best.state().id().name());
+        report.put("is_lossless", Boolean.toString(best.fence() != 0));
+        return report;
+    }
+}

@@ -1,0 +1,98 @@
+package dev.mainstay.server.site;
+
+import dev.mainstay.consensus.CommittedEntry;
+import dev.mainstay.consensus.EntryCodec;
+import dev.mainstay.consensus.LogIndex;
+import dev.mainstay.consensus.LogPosition;
+import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.MembershipText;
+import dev.mainstay.server.follow.Founders;
+import dev.mainstay.server.gateway.CascadingReplicas;
+import dev.mainstay.server.gateway.MemberAnnouncements;
+import dev.mainstay.server.gateway.StandbyAddresses;
+import dev.mainstay.server.gateway.WriteFence;
+import dev.mainstay.server.group.Timelines;
+import dev.mainstay.statemachine.apply.Fence;
+import dev.mainstay.statemachine.command.Command.PutSetting;
+import dev.mainstay.statemachine.command.CommandCodec;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.mvcc.ReadView;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Makes the log entry that promotes a standby cluster. It is the only entry that no leader
+/// commits: the most advanced standby node appends it to its own entries, and the others pull it
+/// from there.
+///
+/// The entry starts a timeline, names the [Founders], lifts the old primary's fence, and replaces
+/// the old primary's cascading replicas and announcements by the site's own. Everything else in the
+/// state carries over as it is.
+///
+/// @param founders the nodes of the standby cluster
+/// @param term higher than every term that the standby's nodes have seen
+record PromotionEntry(long cluster, Membership founders, long term, CascadingReplicas replicas) {
+
+    CommittedEntry after(ReadView state) {
+        var random = new SecureRandom();
+        var at = state.position();
+        var fence = WriteFence.Value.of(state);
+        long entryTerm = Math.max(term, at.term() + 1);
+        var timeline =
+                new Timelines.Timeline(
+                        random.nextLong() | 1,
+                        new LogPosition(at.term(), new LogIndex(at.index())),
+                        fence.id(),
+                        entryTerm);
+        long idHigh = random.nextLong() | Long.MIN_VALUE;
+        var commands = new ArrayList<byte[]>();
+        settings(state, timeline)
+                .forEach((name, value) -> {
+                    var id = new TxnId(idHigh, commands.size());
+                    var put =
+                            new PutSetting(
+                                    id,
+                                    at.revision(),
+                                    name,
+                                    value.orElse(null),
+                                    state.setting(name));
+                    commands.add(CommandCodec.encode(put));
+                });
+        return new CommittedEntry(
+                new LogPosition(entryTerm, new LogIndex(at.index() + 1)),
+                ByteBuffer.wrap(EntryCodec.encode(System.currentTimeMillis() * 1_000, commands)));
+    }
+
+    /// Returns the settings to write; an empty value removes one.
+    private Map<String, Optional<byte[]>> settings(ReadView state, Timelines.Timeline timeline) {
+        var settings = new TreeMap<String, Optional<byte[]>>();
+        settings.put(Fence.SETTING, Optional.empty());
+        settings.put(Timelines.SETTING, text(Timelines.of(state).then(timeline).text()));
+        settings.put(Founders.SETTING, text(MembershipText.format(founders)));
+        for (var prefix : List.of(replicas.prefix(), MemberAnnouncements.PREFIX)) {
+            state.settings(prefix)
+                    .forEach(setting -> settings.put(setting.name(), Optional.empty()));
+        }
+        for (var address : SiteNode.addresses(founders)) {
+            settings.put(new StandbyAddresses(cluster).setting(address), Optional.empty());
+        }
+        var members = SiteIds.rename(founders, id -> SiteIds.promoted(id, timeline.id()));
+        for (var replica : members.replicas()) {
+            var upstream = Objects.requireNonNull(members.upstreams().get(replica.id()));
+            settings.put(
+                    replicas.setting(replica.id()),
+                    Optional.of(CascadingReplicas.value(replica, upstream)));
+        }
+        return settings;
+    }
+
+    private static Optional<byte[]> text(String text) {
+        return Optional.of(text.getBytes(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,306 @@
+package dev.mainstay.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.consensus.Bootstrap;
+import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.MembershipText;
+import dev.mainstay.server.admin.TextCalls;
+import dev.mainstay.server.backup.BackupFile;
+import dev.mainstay.server.follow.FollowFile;
+import dev.mainstay.server.follow.Following;
+import io.grpc.StatusRuntimeException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A primary and its standby cluster, as whole nodes in this process.
+class SecondSiteTest {
+
+    private static final String VALUES = "SELECT string_agg(v, ',' ORDER BY id) FROM t";
+    private static final String HEALTH = "SELECT status FROM ha.health";
+
+    @TempDir Path folder;
+    private final Map<InProcessNode, NodeRunner> running = new LinkedHashMap<>();
+
+    private List<InProcessNode> configure(String prefix, int count) throws Exception {
+        var nodes = new ArrayList<InProcessNode>();
+        for (int i = 0; i < count; i++) {
+            nodes.add(InProcessNode.configure(folder, prefix + i));
+        }
+        return nodes;
+    }
+
+    private List<InProcessNode> primary(int count) throws Exception {
+        var nodes = configure("a", count);
+        for (var node : nodes) {
+            new Bootstrap(node.id(), 1, nodes.stream().map(InProcessNode::member).toList())
+                    .write(node.config().directory());
+            start(node);
+        }
+        nodes.getFirst().awaitSql("SELECT min(cluster_format) >= 3 FROM ha.upgrade_status", "t");
+        nodes.getFirst()
+                .sql(
+                        "CREATE TABLE t (id serial PRIMARY KEY, v text); INSERT INTO t (v) VALUES"
+                                + " ('1')");
+        return nodes;
+    }
+
+    private List<InProcessNode> standby(InProcessNode primary, int count) throws Exception {
+        var nodes = configure("b", count);
+        var site = new Membership(nodes.stream().map(InProcessNode::member).toList(), List.of());
+        for (var node : nodes) {
+            new Bootstrap(node.id(), 1, List.of()).write(node.config().directory());
+            FollowFile.write(
+                    node.config().directory(), Following.standby(List.of(primary.address()), site));
+            start(node);
+        }
+        for (var node : nodes) {
+            node.awaitSql(VALUES, "1");
+            awaitStatus(primary, "standbys", standbys -> standbys.contains(node.address()));
+        }
+        return nodes;
+    }
+
+    private void start(InProcessNode node) throws Exception {
+        running.put(node, node.run());
+    }
+
+    private void stop(InProcessNode node) {
+        Objects.requireNonNull(running.remove(node)).close();
+    }
+
+    @AfterEach
+    void stopAll() {
+        List.copyOf(running.keySet()).reversed().forEach(this::stop);
+    }
+
+    private static String awaitStatus(InProcessNode node, String field, Predicate<String> isReached)
+            throws Exception {
+        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        var found = "";
+        while (System.nanoTime() - deadline < 0) {
+            try {
+                var status = node.sites("Status", Map.of());
+                found = status.toString();
+                if (isReached.test(status.getOrDefault(field, ""))) {
+                    return status.getOrDefault(field, "");
+                }
+            } catch (StatusRuntimeException e) {
+                found = e.toString();
+            }
+            Thread.sleep(50);
+        }
+        throw new AssertionError(node.config().name() + " has the wrong " + field + ": " + found);
+    }
+
+    private static void awaitRole(List<InProcessNode> nodes, String role) throws Exception {
+        for (var node : nodes) {
+            var _ = awaitStatus(node, "role", role::equals);
+            var _ = awaitStatus(node, "is_live", "true"::equals);
+        }
+    }
+
+    private static void insert(InProcessNode node, String value) throws SQLException {
+        node.sql("INSERT INTO t (v) VALUES ('" + value + "')");
+    }
+
+    private static void assertRefusesWrites(InProcessNode node) {
+        assertThatThrownBy(() -> insert(node, "refused"))
+                .isInstanceOfSatisfying(
+                        SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("25006"));
+    }
+
+    private static Map<String, String> peerCall(
+            InProcessNode node, String method, Map<String, String> arguments) throws Exception {
+        var request = new HashMap<>(arguments);
+        request.put("cluster", "1");
+        return node.call(channel ->
+                new TextCalls("mainstay.peer.Sites")
+                        .call(channel, method, request, Duration.ofMinutes(1)));
+    }
+
+    /// Sets the fence with which a switchover to `standby` begins.
+    private static void fence(InProcessNode leader, InProcessNode standby) throws Exception {
+        var _ =
+                peerCall(
+                        leader,
+                        "Fence",
+                        Map.of("id", "7", "target", standby.address(), "site", standby.address()));
+    }
+
+    @Test
+    void aSwitch_losesNothing_andNeedsNoCopy_inEitherDirection() throws Exception {
+        var a = primary(1).getFirst();
+        var b = standby(a, 1).getFirst();
+        assertRefusesWrites(b);
+        assertThat(List.of(b.health("/standby-leader"), b.health("/primary")))
+                .containsExactly(200, 503);
+        assertThatThrownBy(() -> b.sites("Promote", Map.of()))
+                .hasMessageContaining("the primary is alive");
+        insert(a, "2");
+
+        // The first attempt ended after the fence, and the primary has had an election since.
+        fence(a, b);
+        assertRefusesWrites(a);
+        var _ = peerCall(b, "Pause", Map.of("millis", "60000"));
+        stop(a);
+        start(a);
+        a.awaitSql(HEALTH, "fenced");
+        assertRefusesWrites(a);
+        long term = a.probe().state().term();
+        assertThat(b.sites("Promote", Map.of("force", "true"))).containsKey("is_lossless");
+        awaitRole(List.of(b), "primary");
+        awaitRole(List.of(a), "standby");
+        insert(b, "3");
+        a.awaitSql(VALUES, "1,2,3");
+        assertThat(b.probe().state().term()).isGreaterThanOrEqualTo(term);
+
+        assertThat(a.sites("Switchover", Map.of())).containsEntry("is_lossless", "true");
+        awaitRole(List.of(a), "primary");
+        awaitRole(List.of(b), "standby");
+        insert(a, "4");
+        b.awaitSql(VALUES, "1,2,3,4");
+        assertThat(
+                        List.of(
+                                awaitStatus(a, "diverged", _ -> true),
+                                awaitStatus(b, "diverged", _ -> true)))
+                .containsOnly("");
+    }
+
+    @Test
+    @Tag("long")
+    void aFence_isLifted_ifNothingWasPromoted() throws Exception {
+        var a = primary(1).getFirst();
+        var b = standby(a, 1).getFirst();
+        fence(a, b);
+        assertThat(a.health("/primary")).isEqualTo(503);
+        stop(b);
+        assertThatThrownBy(() -> a.sites("Resume", Map.of()))
+                .hasMessageContaining("may have been promoted");
+        start(b);
+        awaitRole(List.of(b), "standby");
+        var _ = a.sites("Resume", Map.of());
+        insert(a, "2");
+        b.awaitSql(VALUES, "1,2");
+    }
+
+    @Test
+    @Tag("long")
+    void anOldPrimary_thatReturns_takesNoWrite_andKeepsItsDivergedData() throws Exception {
+        var a = primary(1).getFirst();
+        var b = standby(a, 1).getFirst();
+        stop(b);
+        insert(a, "lost");
+        stop(a);
+        start(b);
+        b.awaitSql(VALUES, "1");
+        assertThat(b.sites("Promote", Map.of())).containsEntry("is_lossless", "false");
+        awaitRole(List.of(b), "primary");
+        insert(b, "2");
+
+        start(a);
+        assertRefusesWrites(a);
+        while (a.probe().fence() == 0) {
+            Thread.sleep(50);
+        }
+        stop(b);
+        stop(a);
+        start(a);
+        a.awaitSql(HEALTH, "fenced");
+        assertRefusesWrites(a);
+        a.awaitSql(VALUES, "1,lost");
+
+        start(b);
+        assertThatThrownBy(() -> a.sites("Resume", Map.of("force", "true")))
+                .hasMessageContaining("takes over");
+        var _ = a.sites("Follow", Map.of("sources", b.address()));
+        awaitRole(List.of(a), "standby");
+        a.awaitSql(VALUES, "1,2");
+        assertThat(BackupFile.check(Path.of(awaitStatus(a, "diverged", _ -> true))).revision())
+                .isPositive();
+    }
+
+    @Test
+    @Tag("long")
+    void aPromotion_needsAMajority_andANodeThatWasAheadJoinsLater() throws Exception {
+        var a = primary(1).getFirst();
+        var b = standby(a, 3);
+        a.awaitSql(
+                "SELECT string_agg(application_name, ',') FROM pg_stat_replication", "standby/b0");
+        stop(b.get(2));
+        insert(a, "2");
+        b.get(1).awaitSql(VALUES, "1,2");
+        stop(b.get(1));
+        insert(a, "lost");
+        b.get(0).awaitSql(VALUES, "1,2,lost");
+        stop(a);
+        assertThatThrownBy(() -> b.get(0).sites("Promote", Map.of()))
+                .hasMessageContaining("no majority");
+
+        stop(b.get(0));
+        start(b.get(1));
+        start(b.get(2));
+        var _ = b.get(2).sites("Promote", Map.of());
+        awaitRole(b.subList(1, 3), "primary");
+        insert(b.get(2), "3");
+        start(b.get(0));
+        awaitRole(b, "primary");
+        b.get(0).awaitSql(VALUES, "1,2,3");
+        b.get(0).awaitSql("SELECT count(*) FROM ha.verify_replicas() WHERE is_identical", "3");
+    }
+
+    @Test
+    @Tag("long")
+    void aPromotion_thatReachedOneNodeOnly_losesToASecond() throws Exception {
+        var a = primary(1).getFirst();
+        var b = standby(a, 3);
+        stop(a);
+        stop(b.get(1));
+        stop(b.get(2));
+        var founders =
+                MembershipText.format(Objects.requireNonNull(b.get(0).probe().following()).site());
+        var _ = peerCall(b.get(0), "Promote", Map.of("founders", founders, "term", "5"));
+        var _ = awaitStatus(b.get(0), "role", "primary"::equals);
+        stop(b.get(0));
+
+        start(b.get(1));
+        start(b.get(2));
+        var _ = b.get(1).sites("Promote", Map.of());
+        awaitRole(b.subList(1, 3), "primary");
+        insert(b.get(1), "2");
+        start(b.get(0));
+        b.get(0).awaitSql(VALUES, "1,2");
+        b.get(0).awaitSql("SELECT count(*) FROM ha.verify_replicas() WHERE is_identical", "3");
+    }
+
+    @Test
+    @Tag("long")
+    void aMember_thatMissedTheSwitch_becomesAStandbyToo() throws Exception {
+        var a = primary(3);
+        var b = standby(a.getFirst(), 1).getFirst();
+        stop(a.get(2));
+        a.getFirst().awaitSql("SELECT count(*) FROM ha.members WHERE role = 'leader'", "1");
+        insert(a.getFirst(), "2");
+        b.awaitSql(VALUES, "1,2");
+        var _ = b.sites("Switchover", Map.of());
+        awaitRole(List.of(b), "primary");
+        awaitRole(a.subList(0, 2), "standby");
+        insert(b, "3");
+        start(a.get(2));
+        awaitRole(a, "standby");
+        a.get(2).awaitSql(VALUES, "1,2,3");
+    }
+}
