@@ -132,11 +132,12 @@ class ManualCommandsTest {
 
     private static void checkCommands(ReaderShell shell) throws IOException {
         var page = reference("commands.md");
-        // The completion script has a function for each command, which lists its options.
+        // The completion script has a function for each command, which lists its options. A
+        // function's name lacks the command's hyphens.
         var script = output(shell, "mainstay completion");
         assertThat(matches("(?m)^function _picocli_(mainstay_\\w+)\\(", script))
                 .filteredOn(name -> !name.endsWith("_help"))
-                .allSatisfy(name -> assertNames(page, name.replace('_', ' ')));
+                .allSatisfy(name -> assertNames(page.replace("-", ""), name.replace('_', ' ')));
         var options = String.join(" ", matches("_opts=\"(.*)\"", script));
         assertThat(matches("(--[a-z-]+)", options + output(shell, "mainstay torture --help")))
                 .filteredOn(option -> !option.equals("--version"))

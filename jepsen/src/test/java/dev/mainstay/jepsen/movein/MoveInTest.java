@@ -173,7 +173,8 @@ class MoveInTest {
                         "SELECT rolpassword FROM pg_authid WHERE rolname = 'ann'",
                         "SELECT rolconfig FROM pg_roles WHERE rolname = 'ann'",
                         "SELECT has_table_privilege('ann', '\"it''s\"', 'select')",
-                        "SELECT datacl FROM pg_database WHERE datname = 'whole'",
+                        "SELECT a::text FROM pg_database, unnest(datacl) a WHERE datname = 'whole'"
+                                + " ORDER BY 1",
                         "SHOW search_path",
                         "SELECT sum + one() FROM total")) {
             assertThat(move.onTarget(query)).as(query).isEqualTo(move.onSource(query));
