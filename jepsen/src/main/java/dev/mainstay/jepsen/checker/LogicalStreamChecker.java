@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// Calls:
 ///
 /// - `change`, which [GroupWrites] describes;
+/// - `copy` of all rows at the snapshot of a new slot, whose stream must go on exactly there;
+/// - `lost`, when the slot was given up. Only a full disk allows that;
 /// - `receive` of `[stream, LSN at which the stream was asked to start, commit LSN, changes]`. A
 ///   change is `[old key, new row]`, with the key `[group, id]`. An insert has no old key, and a
 ///   delete no new row;
@@ -37,7 +39,14 @@ public final class LogicalStreamChecker implements Checker {
     @Override
     public CheckerVerdict check(RunHistory history) {
         var pass = new Pass(new GroupWrites(history), new Findings(name()));
-        GroupWrites.answered(history, "receive").stream().map(Receipt::of).forEach(pass::receive);
+        for (var op : history.ops()) {
+            switch (op.isOk() ? op.function() : "") {
+                case "receive" -> pass.receive(Receipt.of(op));
+                case "copy" -> pass.copy(op);
+                case "lost" -> pass.lose(op, history.faults());
+                default -> {}
+            }
+        }
         var tables = GroupWrites.answered(history, "table");
         pass.end(tables);
         var verdict = pass.findings.verdict();
@@ -97,9 +106,52 @@ public final class LogicalStreamChecker implements Checker {
         private @Nullable Receipt previous;
         private long highestLsn;
 
+        /// Each `[group, step]` that came with a copy, and so is not due in a stream.
+        private final Set<List<Long>> copied = new HashSet<>();
+
+        /// The index of the event at which the last copy began.
+        private long copyBegin;
+
         Pass(GroupWrites writes, Findings findings) {
             this.writes = writes;
             this.findings = findings;
+        }
+
+        void copy(Op call) {
+            findings.count("copies", 1);
+            copyBegin = call.begin();
+            for (var rows : GroupWrites.byGroup(GroupWrites.rows(call.value())).values()) {
+                var head = rows.getFirst();
+                var write = writes.of(head);
+                var newest = newestOfGroup.get(head.group());
+                var step = newest == null ? 0 : newest.step();
+                if (!rows.equals(
+                        write == null ? List.of(Row.firstHead(head.group())) : write.rows())) {
+                    findings.add("torn-transaction", "no transaction has left " + rows, call);
+                } else if (head.value() < step) {
+                    findings.add("missed-transaction", "a new copy lacks " + newest, call);
+                } else if (write != null) {
+                    while (++step <= write.step()) {
+                        copied.add(List.of(write.group(), step));
+                    }
+                    newestOfGroup.put(write.group(), write);
+                    group(write.group()).clear();
+                    rows.forEach(row -> group(row.group()).put(row.id(), row));
+                }
+            }
+        }
+
+        void lose(Op call, List<Op> faults) {
+            findings.count("lost slots", 1);
+            for (var fault : faults) {
+                var healed = fault.completion();
+                if (fault.function().equals("disk/full")
+                        && fault.begin() < call.begin()
+                        && (healed == null || healed.index() > copyBegin)) {
+                    return;
+                }
+            }
+            findings.add("lost-slot", "no disk was full: " + call.value(), call);
         }
 
         void receive(Receipt receipt) {
@@ -221,7 +273,9 @@ public final class LogicalStreamChecker implements Checker {
                                 && write.step() < newest.step()
                                 && !steps.contains(List.of(write.group(), write.step()));
                 var isDue = write.call().isOk() && !tables.isEmpty();
-                if ((isSkipped || isDue) && !received.containsKey(write.number())) {
+                if ((isSkipped || isDue)
+                        && !received.containsKey(write.number())
+                        && !copied.contains(List.of(write.group(), write.step()))) {
                     findings.add("missed-transaction", write + " never came", write.call());
                 }
             }

@@ -6,6 +6,7 @@ import dev.mainstay.jepsen.checker.RestoreChecker;
 import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ final class ArchiveWorkload implements Workload {
 
     static final String NAME = "archive";
 
+    private static final String IN_RECOVERY = "55000";
     private static final double TARGETS_PER_SECOND = 0.5;
     private static final int BASE_BACKUPS_PER_RUN = 5;
     private static final int BACKUP_SECONDS_MIN = 5;
@@ -82,8 +84,9 @@ final class ArchiveWorkload implements Workload {
 
     /// Waits until the archive can restore the present, and returns the number of its windows.
     private static long awaitArchived(WorkloadTarget site) throws InterruptedException {
-        try (var link = SqlLink.toLeader(site, Connection.TRANSACTION_NONE)) {
-            var lsn = number(link, "select (pg_current_wal_lsn() - '0/0')::bigint");
+        var tables = GroupTables.of(site, NAME);
+        try (var link = SqlLink.toNode(site, 0, "ha.read_mode=strict")) {
+            var lsn = SqlLink.insist(() -> Optional.of(link.run(tables::read))).lsn();
             return number(
                     link,
                     "select count(*) from ha.recovery_window having max(newest_lsn - '0/0') >= "
@@ -121,12 +124,22 @@ final class ArchiveWorkload implements Workload {
 
     private void point(RecordingClient client, SqlLink link) throws InterruptedException {
         var name = "point-" + names.incrementAndGet();
-        var create = "select pg_create_restore_point('%s')".formatted(name);
         client.write(
                         new Invocation("point", name, CallMetadata.NOTHING),
-                        () -> link.run(c -> SqlText.execute(c, create)),
+                        () -> link.run(c -> createPoint(c, name)),
                         _ -> ReplyEvents.ok(name, 0))
                 .ifPresent(_ -> points.add(new Target(name, System.nanoTime())));
+    }
+
+    private static boolean createPoint(Connection connection, String name) throws SQLException {
+        try {
+            return SqlText.execute(
+                    connection, "select pg_create_restore_point('%s')".formatted(name));
+        } catch (SQLException e) {
+            throw IN_RECOVERY.equals(e.getSQLState())
+                    ? new SQLException("the node does not lead any more", "25006", e)
+                    : e;
+        }
     }
 
     private void look(

@@ -39,20 +39,13 @@ final class LogicalWorkload implements Workload {
     @Override
     public void begin(WorkloadTarget site) throws InterruptedException {
         var tables = GroupTables.of(site, name());
-        var slot = SqlText.name(site, name());
+        var publication = SqlText.name(site, name());
         tables.create(site);
         SqlText.atLeader(
                 site,
-                "drop publication if exists " + slot,
+                "drop publication if exists " + publication,
                 "create publication %s for table %s, %s"
-                        .formatted(slot, tables.heads(), tables.items()));
-        SqlText.atLeader(
-                site,
-                """
-                select pg_create_logical_replication_slot('%1$s', 'pgoutput')
-                where not exists (select from pg_replication_slots where slot_name = '%1$s')
-                """
-                        .formatted(slot));
+                        .formatted(publication, tables.heads(), tables.items()));
     }
 
     @Override
@@ -60,7 +53,7 @@ final class LogicalWorkload implements Workload {
         var scope = new WorkloadScope(site, name());
         var tables = GroupTables.of(site, name());
         var workers = new ArrayList<>(GroupWriter.ofAllGroups(scope, tables, transactions));
-        consumer = new SlotConsumer(scope, SqlText.name(site, name()));
+        consumer = new SlotConsumer(scope, tables, SqlText.name(site, name()));
         workers.add(consumer);
         return workers;
     }

@@ -20,7 +20,8 @@ import org.postgresql.replication.PGReplicationStream;
 /// seconds. It records each transaction and then confirms it. Used by one thread at a time.
 ///
 /// A stream usually starts at the consumer's own position, which keepalives advance too. Some
-/// streams leave the start to the slot. A lost slot, like any unexpected error, fails the run.
+/// streams leave the start to the slot. The consumer begins by copying the tables at the snapshot
+/// of a new slot, and does so again if the slot is lost.
 final class SlotConsumer implements Worker {
 
     private static final double POLLS_PER_SECOND = 10;
@@ -28,12 +29,19 @@ final class SlotConsumer implements Worker {
     private static final int STREAM_MILLIS_MAX = 4_000;
     private static final int FROM_SLOT_PERCENT = 25;
     private static final String SLOT_IS_ACTIVE = "55006";
+    private static final String SLOT_IS_LOST = "55000";
+    private static final String NO_SUCH_SLOT = "42704";
 
     private final WorkloadTarget site;
     private final String name;
     private final RecordingClient client;
+    // Records the loss of a slot, which may show while `client` is in a call.
+    private final RecordingClient watcher;
     private final RandomGenerator random;
+    private final GroupTables tables;
     private long streams;
+    private long slots;
+    private boolean hasSlot;
 
     /// The LSN below which every transaction has been recorded.
     private long position;
@@ -48,17 +56,22 @@ final class SlotConsumer implements Worker {
             long start,
             long endNanos) {}
 
-    /// @param name the name of both the slot and the publication
-    SlotConsumer(WorkloadScope scope, String name) {
+    /// @param name the name of the publication, and the prefix of the slots' names
+    SlotConsumer(WorkloadScope scope, GroupTables tables, String name) {
+        this.tables = tables;
         this.site = scope.site();
         this.name = name;
         client = scope.client();
+        watcher = scope.client();
         random = scope.random(GroupTables.GROUPS);
     }
 
     @Override
     public void step() throws InterruptedException {
-        if (open == null) {
+        if (!hasSlot) {
+            copy();
+        }
+        if (hasSlot && open == null) {
             open = subscribe().orElse(null);
         }
         var stream = open;
@@ -89,6 +102,42 @@ final class SlotConsumer implements Worker {
                 });
     }
 
+    /// Each attempt to create a slot has a name of its own, because an earlier one may still run.
+    private String slot() {
+        return "%s_%06d".formatted(name, slots);
+    }
+
+    private void copy() throws InterruptedException {
+        var node = random.nextInt(site.nodes());
+        slots++;
+        var copied =
+                client.read(
+                        new Invocation(
+                                "copy", null, CallMetadata.node(WorkloadTarget.nodeName(node))),
+                        () -> createSlot(node),
+                        seen -> ReplyEvents.ok(seen.rows(), 0));
+        hasSlot = copied.isPresent();
+        position = copied.map(GroupTables.Seen::lsn).orElse(position);
+    }
+
+    private GroupTables.Seen createSlot(int node) {
+        try (var connection = connectTo(node)) {
+            SqlText.execute(
+                    connection,
+                    """
+                    select pg_drop_replication_slot(slot_name) from pg_replication_slots
+                    where slot_name < '%s' and not active
+                    """
+                            .formatted(slot()),
+                    "begin read only isolation level repeatable read",
+                    "CREATE_REPLICATION_SLOT %s LOGICAL pgoutput (SNAPSHOT 'use')"
+                            .formatted(slot()));
+            return tables.read(connection);
+        } catch (SQLException e) {
+            throw new SqlFailure(classify(e));
+        }
+    }
+
     private Optional<Stream> subscribe() throws InterruptedException {
         var node = random.nextInt(site.nodes());
         var start = random.nextInt(100) < FROM_SLOT_PERCENT ? 0 : position;
@@ -100,22 +149,26 @@ final class SlotConsumer implements Worker {
                 _ -> ReplyEvents.ok(value, 0));
     }
 
-    private Stream connect(int node, long start, CallMetadata about) {
+    private Connection connectTo(int node) throws SQLException {
         var url =
                 ("jdbc:postgresql://%s/postgres?user=postgres&replication=database"
                                 + "&assumeMinServerVersion=15&preferQueryMode=simple"
                                 + "&connectTimeout=2&socketTimeout=%d")
                         .formatted(site.sqlAddress(node), site.callTimeout().toSeconds());
+        return DriverManager.getConnection(url);
+    }
+
+    private Stream connect(int node, long start, CallMetadata about) {
         Connection connection = null;
         try {
-            connection = DriverManager.getConnection(url);
+            connection = connectTo(node);
             var messages =
                     connection
                             .unwrap(PGConnection.class)
                             .getReplicationAPI()
                             .replicationStream()
                             .logical()
-                            .withSlotName(name)
+                            .withSlotName(slot())
                             .withSlotOption("proto_version", 1)
                             .withSlotOption("publication_names", name)
                             .withStartPosition(LogSequenceNumber.valueOf(start))
@@ -130,10 +183,17 @@ final class SlotConsumer implements Worker {
         }
     }
 
-    /// Throws for an error that a consumer should never get. The slot stays active for a while
-    /// after its last node has failed.
-    private static FailedCalls classify(SQLException e) {
-        return SLOT_IS_ACTIVE.equals(e.getSQLState())
+    /// Notes a lost slot, and throws for an error that a consumer should never get. A slot stays
+    /// active for a while after its last node has failed.
+    private FailedCalls classify(SQLException e) {
+        var isLost = hasSlot && SLOT_IS_LOST.equals(e.getSQLState());
+        if (isLost) {
+            hasSlot = false;
+            watcher.saw(new Invocation("lost", e.getMessage(), CallMetadata.NOTHING), 0);
+        }
+        // A lagging node may list an old slot that is dropped already.
+        var isDropped = !hasSlot && NO_SUCH_SLOT.equals(e.getSQLState());
+        return isLost || isDropped || SLOT_IS_ACTIVE.equals(e.getSQLState())
                 ? new FailedCalls(
                         Event.Type.FAIL,
                         new OpFailure(OpFailure.Kind.REFUSED, String.valueOf(e.getMessage())))

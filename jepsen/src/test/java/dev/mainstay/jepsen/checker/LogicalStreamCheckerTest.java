@@ -147,6 +147,29 @@ class LogicalStreamCheckerTest {
     }
 
     @Test
+    void aStream_goesOnExactlyWhereTheCopyEnds() {
+        committed().script.call("copy", AFTER_1);
+        assertThat(receive(20, SECOND).receive(30, THIRD).anomalies(TABLE)).isEmpty();
+        assertThat(receive(40, FIRST).anomalies()).containsExactly("reordered-transaction");
+    }
+
+    @Test
+    void aTransactionBetweenTheCopyAndTheStream_isMissed() {
+        committed().script.call("copy", AFTER_1);
+        assertThat(receive(30, THIRD).anomalies(TABLE))
+                .containsExactly("missed-transaction", "replica-differs");
+    }
+
+    @Test
+    void onlyAFullDisk_excusesALostSlot() {
+        committed().receive(10, FIRST);
+        script.fault("disk/full", null).call("lost", "gone").call("copy", TABLE);
+        assertThat(anomalies(TABLE)).isEmpty();
+        script.fault("kill/leader", null).call("lost", "gone").call("copy", TABLE);
+        assertThat(anomalies()).containsExactly("lost-slot");
+    }
+
+    @Test
     void withoutTheFinalTable_nothingIsProven() {
         assertThat(receive(10, FIRST).anomalies()).containsExactly("unknown");
     }
