@@ -96,7 +96,7 @@ public final class CompareSql {
         return new SqlLoads(address, options.number("scale"), options.text("mode"));
     }
 
-    private static Map<String, String> hosts(MainstayCluster cluster) {
+    static Map<String, String> hosts(MainstayCluster cluster) {
         var hosts = new ArrayList<String>();
         var ports = new ArrayList<String>();
         for (int node = 0; node < cluster.size(); node++) {
@@ -200,7 +200,7 @@ public final class CompareSql {
         return text.toString();
     }
 
-    private static double median(double[] values) {
+    static double median(double[] values) {
         Arrays.sort(values);
         return values[values.length / 2];
     }

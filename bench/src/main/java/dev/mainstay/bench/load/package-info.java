@@ -6,6 +6,7 @@
 ///
 /// - `bench/compare`: [Compare], [Target], [Generator], [Phase], [ComparisonReport].
 /// - `bench/compare sql`: [CompareSql], [SqlLoads].
+/// - `bench/compare replication`: [ReplicationCost].
 /// - `bench/killloop`: [KillLoop], [SqlKillLoop], [AsyncKillLoop], their writers and readers, and
 ///   [WriteAudit].
 /// - `bench/soak`: [Soak], [MixedLoad], [Sampler], [Series].
