@@ -319,8 +319,11 @@ public final class Node implements AutoCloseable {
     private void transferLeadership() throws InterruptedException {
         var log = core.log;
         try {
-            // A fenced cluster has no writes to keep going, and its other members may be stopping too.
- if (log.status().isLeader() && log.membership().voters().size() > 1 && !gateway.isFenced()) {
+            // A fenced cluster has no writes to keep going, and its other members may be stopping
+            // too.
+            if (log.status().isLeader()
+                    && log.membership().voters().size() > 1
+                    && !gateway.isFenced()) {
                 new Switchover(log::status, log::transferLeadership).run(null, TRANSFER_TIMEOUT);
             }
         } catch (LogOperationException e) {

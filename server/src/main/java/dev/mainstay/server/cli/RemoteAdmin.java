@@ -320,7 +320,8 @@ final class RemoteAdmin implements AutoCloseable {
     /// Calls a method of [TextCalls#SITES].
     Map<String, String> sites(String method, Map<String, String> request) throws CommandFailure {
         try {
-            long seconds = method.equals("Status") ? ANSWER_SECONDS_MAX : ADD_SECONDS_MAX;
+            long seconds =
+                    method.equals("Status") ? ATTEMPTS_MAX * ANSWER_SECONDS_MAX : ADD_SECONDS_MAX;
             return TextCalls.SITES.call(channel, method, request, Duration.ofSeconds(seconds));
         } catch (StatusRuntimeException e) {
             throw failure(e);
