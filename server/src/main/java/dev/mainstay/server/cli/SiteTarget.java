@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 final class SiteTarget {
 
     private static final Duration ROLE_WAIT = Duration.ofSeconds(90);
-    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration POLL = Duration.ofMillis(250);
 
     @Option(
             names = "--dir",

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// The primary that `--standby-of` names.
@@ -22,6 +24,8 @@ record StandbySource(long cluster, List<String> sources) {
     static final String DESCRIPTION =
             "First start: create a standby cluster. PRIMARY is gRPC addresses of the primary's"
                     + " nodes, separated by commas, or the URL of its archive.";
+
+    private static final int PROBES_MAX = 10;
 
     /// Checks that the primary can have a standby, and learns its id.
     ///
@@ -37,12 +41,22 @@ record StandbySource(long cluster, List<String> sources) {
         for (var address : addresses) {
             try (var remote =
                     new RemoteAdmin(address, ConnectionOptions.of(config.security(), null))) {
-                return new StandbySource(check(address, remote.probe(0)).cluster(), addresses);
+                return new StandbySource(check(address, probe(remote)).cluster(), addresses);
             } catch (CommandFailure e) {
                 failures.add(e.getMessage());
             }
         }
         throw new CommandFailure(String.join("; ", failures));
+    }
+
+    /// Asks again for a while, because a new cluster takes a few seconds to choose its format.
+    private static @Nullable Probe probe(RemoteAdmin remote) throws CommandFailure {
+        var probe = remote.probe(0);
+        for (int left = PROBES_MAX; left > 0 && probe != null && !probe.isSupported(); left--) {
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+            probe = remote.probe(0);
+        }
+        return probe;
     }
 
     static List<String> addresses(String option) throws CommandFailure {

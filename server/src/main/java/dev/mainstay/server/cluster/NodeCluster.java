@@ -261,7 +261,7 @@ public final class NodeCluster implements Cluster {
         checkAddress(address, null);
         requirePrimary();
         var _ = member(upstream);
-        if (!new FormatGate(gateway).allows(Feature.PULLED_ENTRIES)) {
+        if (!new FormatGate(gateway).awaitAllows(Feature.PULLED_ENTRIES)) {
             throw Feature.PULLED_ENTRIES.unavailable();
         }
         change(members -> members.announceCascading(List.of("http://" + address), upstream));

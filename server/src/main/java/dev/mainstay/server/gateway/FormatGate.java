@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,15 @@ public final class FormatGate {
     /// Once true, it stays true.
     public boolean allows(Feature feature) {
         return known >= feature.format() || inUse() >= feature.format();
+    }
+
+    /// Like [#allows], but first waits a limited time for a new cluster to choose its format.
+    public boolean awaitAllows(Feature feature) {
+        long deadline = System.nanoTime() + 2 * TIMEOUT_NANOS;
+        while (!allows(Feature.SQL) && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+        }
+        return allows(feature);
     }
 
     /// Returns the group's format.

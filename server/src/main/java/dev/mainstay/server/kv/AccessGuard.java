@@ -53,6 +53,10 @@ final class AccessGuard implements ServerInterceptor {
                     "peerURLs",
                     "revision");
 
+    /// An administrator's call that is not audited, because it changes nothing and commands poll
+    /// it.
+    private static final String POLLED = "mainstay.v1.Sites/Status";
+
     private static final Status UNCLASSIFIED =
             Status.PERMISSION_DENIED.withDescription("nobody is permitted to call this method");
     private static final Status NOT_A_MEMBER =
@@ -181,7 +185,8 @@ final class AccessGuard implements ServerInterceptor {
             }
 
             private void pass(Q request) {
-                if (needsAdministrator) {
+                if (needsAdministrator
+                        && !getMethodDescriptor().getFullMethodName().equals(POLLED)) {
                     auditCall((Message) request);
                 }
                 super.onMessage(request);

@@ -116,7 +116,7 @@ public final class SiteService {
     }
 
     private void requireFormat() throws LogOperationException {
-        if (!new FormatGate(gateway).allows(Feature.PULLED_ENTRIES)) {
+        if (!new FormatGate(gateway).awaitAllows(Feature.PULLED_ENTRIES)) {
             throw SiteNode.refusal(
                     String.valueOf(Feature.PULLED_ENTRIES.unavailable().getMessage()));
         }
