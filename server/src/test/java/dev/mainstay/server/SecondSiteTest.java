@@ -8,6 +8,7 @@ import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.MembershipText;
 import dev.mainstay.server.admin.TextCalls;
 import dev.mainstay.server.backup.BackupFile;
+import dev.mainstay.server.follow.ArchiveSource;
 import dev.mainstay.server.follow.FollowFile;
 import dev.mainstay.server.follow.Following;
 import io.grpc.StatusRuntimeException;
@@ -302,5 +303,33 @@ class SecondSiteTest {
         start(a.get(2));
         awaitRole(a, "standby");
         a.get(2).awaitSql(VALUES, "1,2,3");
+    }
+
+    @Test
+    @Tag("long")
+    void aStandby_thatFollowsOnlyTheArchive_readsItToTheEnd_whenPromoted() throws Exception {
+        var a = primary(1).getFirst();
+        var url = "file://" + folder.resolve("archive");
+        a.sql("ALTER SYSTEM SET archive_timeout = 1");
+        a.sql("ALTER SYSTEM SET ha.archive = '" + url + "'");
+        a.awaitSql("SELECT count(newest) FROM ha.recovery_window", "1");
+        var b = configure("b", 1).getFirst();
+        var source = ArchiveSource.parse(url).resolve(b.config().archive()).source();
+        new Bootstrap(b.id(), 1, List.of()).write(b.config().directory());
+        FollowFile.write(
+                b.config().directory(),
+                Following.standby(List.of(source), new Membership(List.of(b.member()), List.of())));
+        start(b);
+        b.awaitSql(VALUES, "1");
+        assertRefusesWrites(b);
+
+        var before = a.sql("SELECT now()");
+        insert(a, "2");
+        a.awaitSql("SELECT newest > '" + before + "' FROM ha.recovery_window", "t");
+        stop(a);
+        var _ = b.sites("Promote", Map.of());
+        awaitRole(List.of(b), "primary");
+        insert(b, "3");
+        b.awaitSql(VALUES, "1,2,3");
     }
 }
