@@ -61,8 +61,8 @@ class SubscriptionSessionTest {
         }
 
         @Override
-        public long createSlot(Subscription subscription) {
-            return SLOT_LSN;
+        public Slot createSlot(Subscription subscription) {
+            return new Slot("7", SLOT_LSN);
         }
 
         @Override
@@ -121,6 +121,23 @@ class SubscriptionSessionTest {
         assertThatThrownBy(work::run)
                 .isInstanceOfSatisfying(
                         SqlException.class, e -> assertThat(e.code()).isEqualTo(code));
+    }
+
+    @Test
+    void aServerOtherThanTheOneThatCreatedTheSlot_isRefused() {
+        ask("alter subscription s connection 'port=1'");
+
+        assertFails("55000", () -> startWorker().checkPublisher("8"));
+        startWorker().checkPublisher("7");
+    }
+
+    @Test
+    void aSubscriptionWithoutItsOwnSlot_keepsToTheFirstServer() {
+        ask("drop subscription s");
+        ask("create subscription s connection '' publication p with (create_slot = false)");
+        startWorker().checkPublisher("8");
+
+        assertFails("55000", () -> startWorker().checkPublisher("7"));
     }
 
     @Test

@@ -25,10 +25,10 @@ public final class JdbcPublishers implements Publishers {
     }
 
     @Override
-    public long createSlot(Subscription subscription) {
+    public Slot createSlot(Subscription subscription) {
         try (var publisher = await(() -> new PublisherConnection(subscription))) {
-            return await(
-                    () -> publisher.createSlot(Objects.requireNonNull(subscription.slot()), false));
+            var slot = Objects.requireNonNull(subscription.slot());
+return await(() -> new Slot(publisher.systemId(), publisher.createSlot(slot, false)));
         }
     }
 

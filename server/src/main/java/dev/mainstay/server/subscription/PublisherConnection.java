@@ -89,6 +89,11 @@ final class PublisherConnection implements AutoCloseable {
         return version;
     }
 
+    String systemId() {
+        var row = query("could not identify the publisher", "IDENTIFY_SYSTEM").getFirst();
+        return Objects.requireNonNull(row.getFirst());
+    }
+
     static String identifier(String name) {
         return '"' + name.replace("\"", "\"\"") + '"';
     }

@@ -146,7 +146,7 @@ final class SubscriptionWorker {
     private long attempt(SubscriptionSession local) throws InterruptedException {
         try {
             local.start();
-            long position = connect().checkSlot(local.position());
+            long position = connect(local).checkSlot(local.position());
             if (position != local.position()) {
                 local.commit(position);
             }
@@ -195,14 +195,15 @@ final class SubscriptionWorker {
         return FIRST_PAUSE_MILLIS;
     }
 
-    private PublisherConnection connect() {
+    private PublisherConnection connect(SubscriptionSession local) {
         disconnect();
         var opened = new PublisherConnection(subscription);
         publisher = opened;
         if (isStopped()) {
             throw stopped();
         }
-        return opened;
+local.checkPublisher(opened.systemId());
+return opened;
     }
 
     /// Returns false if a table has failed. The stream then runs without that table for a while.
@@ -225,7 +226,7 @@ final class SubscriptionWorker {
                 isComplete = false;
                 report(local, e, 0, 1);
                 local.start();
-                connect();
+connect(local);
             } finally {
                 local.status().setCopiedTable(0);
             }

@@ -122,7 +122,9 @@ final class SubscriptionDdl {
         }
         refresh(subscription, subscription.publications(), options);
         if (createsSlot) {
-            store(subscription).putOrigin(publishers().createSlot(subscription));
+            var slot = publishers().createSlot(subscription);
+store(subscription).putOrigin(slot.lsn());
+store(subscription).putSystemId(slot.systemId());
             ddl.notice("created replication slot \"" + subscription.slot() + "\" on publisher");
         }
     }

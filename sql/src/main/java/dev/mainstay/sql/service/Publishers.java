@@ -18,7 +18,7 @@ public interface Publishers {
                 }
 
                 @Override
-                public long createSlot(Subscription subscription) {
+                public Slot createSlot(Subscription subscription) {
                     throw refusal();
                 }
 
@@ -43,8 +43,13 @@ public interface Publishers {
 
     Published describe(Subscription subscription);
 
-    /// Creates the subscription's slot, and returns the LSN at which its changes begin.
-    long createSlot(Subscription subscription);
+    /// A new replication slot.
+    ///
+    /// @param systemId the publisher's system identifier
+    /// @param lsn where the slot's changes begin
+    record Slot(String systemId, long lsn) {}
+
+    Slot createSlot(Subscription subscription);
 
     /// Drops the subscription's slot, after waiting until no connection uses it.
     void dropSlot(Subscription subscription);

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import org.jspecify.annotations.Nullable;
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.error.Notice;
@@ -50,6 +51,7 @@ public final class SubscriptionSession implements AutoCloseable {
     private long descriptorRevision;
     private long position;
     private long skipLsn;
+    private @Nullable String systemId;
 
     /// See [SubscriptionStore#tables].
     private final Map<Integer, Long> tables = new LinkedHashMap<>();
@@ -103,10 +105,27 @@ public final class SubscriptionSession implements AutoCloseable {
             }
             descriptorRevision = descriptor.revision();
             skipLsn = store().skipLsn();
+systemId = store().systemId();
             tables.clear();
             tables.putAll(store().tables());
             finish();
         });
+    }
+
+    /// Throws 55000 unless the server is the one to which the subscription has first connected, or a standby of it. Another server's changes would be skipped up to [#position].
+    public void checkPublisher(String actualId) {
+        if (systemId == null) {
+            run(() -> {
+                begin();
+                store().putSystemId(actualId);
+                finish();
+            });
+            systemId = actualId;
+        } else if (!systemId.equals(actualId)) {
+            throw new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "the publisher has the system identifier %s, but the subscription follows %s".formatted(actualId, systemId))
+                .withHint("Correct the connection string. To follow another server, create a new subscription.");
+        }
     }
 
     /// Returns the publisher's LSN before which all transactions are applied and committed.

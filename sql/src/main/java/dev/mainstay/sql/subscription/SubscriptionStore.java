@@ -26,6 +26,7 @@ public final class SubscriptionStore {
 
     private static final char ERRORS = 'e';
     private static final char ORIGIN = 'o';
+    private static final char PUBLISHER = 'p';
     private static final char SKIP = 's';
 
     /// The oid of a table follows.
@@ -78,6 +79,16 @@ public final class SubscriptionStore {
 
     public void putOrigin(long remoteLsn) {
         put(key(ORIGIN), new ByteSink(16).int64(remoteLsn).int64(transaction.store().lsn()));
+    }
+
+    /// Returns the system identifier of the server whose LSNs are stored here, or null before the first connection.
+    public @Nullable String systemId() {
+        var from = fields(transaction.get(key(PUBLISHER)));
+        return from == null ? null : from.text();
+    }
+
+    public void putSystemId(String systemId) {
+        put(key(PUBLISHER), new ByteSink(32).text(systemId));
     }
 
     /// Returns the LSN of ALTER SUBSCRIPTION … SKIP, or 0.
@@ -141,7 +152,7 @@ public final class SubscriptionStore {
 
     public void deleteAll() {
         tables().keySet().forEach(this::deleteTable);
-        List.of(ERRORS, ORIGIN, SKIP).forEach(kind -> transaction.delete(key(kind)));
+        List.of(ERRORS, ORIGIN, PUBLISHER, SKIP).forEach(kind -> transaction.delete(key(kind)));
     }
 
     private @Nullable StoredRow lock(char kind) {
