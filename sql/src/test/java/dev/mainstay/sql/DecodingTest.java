@@ -138,6 +138,68 @@ class DecodingTest {
     }
 
     @Test
+    void uniqueIndexesThatTheTransactionRebuilds_orderItsUpdatesToo() {
+        run("insert into t values (1, 1, null), (2, 2, null), (3, 3, null)");
+        applyAndCompare();
+
+        run(
+                "alter table t drop constraint t_u_key; update t set u = u + 1; alter table t add"
+                        + " unique (u)");
+        assertThat(applyAndCompare()).hasSize(3);
+
+        run("update t set u = -u; reindex table t; update t set u = 1 - u");
+        applyAndCompare();
+
+        run(
+                "alter table t drop constraint t_pkey, replica identity full; update t set id = id"
+                        + " + 1; alter table t add primary key (id), replica identity default");
+        assertThat(applyAndCompare()).hasSize(3);
+    }
+
+    @Test
+    void aTransactionThatChangesTheReplicaIdentity_sendsWholeOldRows() {
+        run(
+                "create table d (a int not null, b int not null); insert into d values (1, 1), (2,"
+                        + " 2), (3, 3)");
+        run(
+                "alter table d replica identity full; delete from d where a = 1; alter table d"
+                        + " replica identity default");
+        run("create unique index by_a on d (a); alter table d replica identity using index by_a");
+        run(
+                "delete from d where a = 2; create unique index by_b on d (b); alter table d"
+                        + " replica identity using index by_b");
+        run("delete from d; alter table d add c int");
+
+        assertThat(
+                        run(
+                                "select substring(data from 'DELETE: (.*)') from "
+                                        + CHANGES
+                                        + " where data like '%DELETE%'"))
+                .containsExactly(
+                        "a[integer]:1 b[integer]:1", "a[integer]:2 b[integer]:2", "b[integer]:3");
+    }
+
+    @Test
+    void aTableWithoutColumns_hasAFullIdentity() {
+        run("create table e (); alter table e replica identity full; insert into e default values");
+        run("delete from e");
+
+        assertThat(run("select data from " + CHANGES)).contains("table public.e: DELETE:");
+    }
+
+    @Test
+    void aTableCannotLeaveAPublication_forAPartOfATransactionsChanges() {
+        run("create table other (a int); create publication p for table t");
+        var leaving = "alter publication p drop table t; %s; alter publication p add table t";
+
+        for (var change : List.of("delete from t", "truncate t")) {
+            assertThat(client.ask(session, leaving.formatted(change))).contains("! 0A000");
+        }
+        run(leaving.formatted("alter table t alter u type bigint"));
+        run("insert into other values (1); delete from t; alter publication p set table t, other");
+    }
+
+    @Test
     void randomTransactions_canBeApplied() {
         var random = new Random(39);
         for (int round = 0; round < 150; round++) {

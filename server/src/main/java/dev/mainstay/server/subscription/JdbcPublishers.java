@@ -28,7 +28,7 @@ public final class JdbcPublishers implements Publishers {
     public Slot createSlot(Subscription subscription) {
         try (var publisher = await(() -> new PublisherConnection(subscription))) {
             var slot = Objects.requireNonNull(subscription.slot());
-return await(() -> new Slot(publisher.systemId(), publisher.createSlot(slot, false)));
+            return await(() -> new Slot(publisher.systemId(), publisher.createSlot(slot, false)));
         }
     }
 

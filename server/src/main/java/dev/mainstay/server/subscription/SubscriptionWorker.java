@@ -202,8 +202,8 @@ final class SubscriptionWorker {
         if (isStopped()) {
             throw stopped();
         }
-local.checkPublisher(opened.systemId());
-return opened;
+        local.checkPublisher(opened.systemId());
+        return opened;
     }
 
     /// Returns false if a table has failed. The stream then runs without that table for a while.
@@ -226,7 +226,7 @@ return opened;
                 isComplete = false;
                 report(local, e, 0, 1);
                 local.start();
-connect(local);
+                connect(local);
             } finally {
                 local.status().setCopiedTable(0);
             }

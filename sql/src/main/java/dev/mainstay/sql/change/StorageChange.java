@@ -11,6 +11,7 @@ import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import java.util.Arrays;
 import java.util.Objects;
 
 /// A note for logical decoding that says why a transaction has given a table a new storage number.
@@ -87,13 +88,30 @@ public record StorageChange(
     /// Returns whether the database has a logical slot, or a publication, for which a slot may be
     /// created before the transaction ends.
     private static boolean mayBeDecoded(Transaction transaction, CatalogView catalog) {
-        if (!catalog.objects(CatalogPrefix.PUBLICATION).isEmpty()) {
-            return true;
-        }
+        return !catalog.objects(CatalogPrefix.PUBLICATION).isEmpty()
+                || hasSlot(transaction, catalog);
+    }
+
+    /// Returns whether the database has a logical slot.
+    public static boolean hasSlot(Transaction transaction, CatalogView catalog) {
         try (var view = transaction.store().open()) {
             return StoredSlot.all(view).stream()
                     .anyMatch(slot -> slot.definition().database() == catalog.databaseOid());
         }
+    }
+
+    /// Returns whether the transaction has given a table its storage by a TRUNCATE.
+    public static boolean isTruncated(Transaction transaction, Relation table) {
+        var key = BeforeImages.prefix(table.storage());
+        var note = transaction.tables().hasWritten(key) ? transaction.getNewest(key) : null;
+        return note != null
+                && decode(
+                                        table.storage(),
+                                        Arrays.copyOfRange(
+                                                note.value(), note.offset(), note.value().length))
+                                .cause
+                                .kind
+                        == Kind.TRUNCATE;
     }
 
     private static boolean isEmpty(Transaction transaction, Relation table) {

@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Publication.Action;
 import dev.mainstay.sql.catalog.PublicationMember;
+import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.NameList;
@@ -75,6 +76,40 @@ final class PublicationDdl {
             case ADD -> members.add();
             case SET -> members.set();
             case DROP -> members.drop();
+        }
+        checkNoHiddenWrites(publication);
+    }
+
+    /// Throws 0A000 if a changed table returns to a publication that it has left in this
+    /// transaction. PostgreSQL does not publish the changes in between. Decoding goes by the
+    /// publications at the commit, and would send them.
+    private void checkNoHiddenWrites(Publication publication) {
+        var transaction = ddl.context.transaction();
+        var original = ddl.editor.original();
+        var changed =
+                ddl.view().relations().stream()
+                        .filter(table ->
+                                publication.covers(ddl.view(), table)
+                                        && !publication.covers(original, table))
+                        .filter(table ->
+                                transaction.tables().isLockedForWriting(table.oid())
+                                        || StorageChange.isTruncated(transaction, table))
+                        .toList();
+        if (changed.isEmpty() || !StorageChange.hasSlot(transaction, original)) {
+            return;
+        }
+        var committed = ddl.editor.newestCommitted();
+        for (var table : changed) {
+            var old = committed.relation(table.oid());
+            if (old != null && publication.covers(committed, old)) {
+                throw new SqlException(
+                                SqlState.FEATURE_NOT_SUPPORTED,
+                                "cannot add table \"%s\" to publication \"%s\" again in a transaction that has changed its rows"
+                                        .formatted(table.name(), publication.name()))
+                        .withHint(
+                                "Commit first. All of the transaction's changes of the table are"
+                                        + " then left out.");
+            }
         }
     }
 

@@ -123,8 +123,8 @@ final class SubscriptionDdl {
         refresh(subscription, subscription.publications(), options);
         if (createsSlot) {
             var slot = publishers().createSlot(subscription);
-store(subscription).putOrigin(slot.lsn());
-store(subscription).putSystemId(slot.systemId());
+            store(subscription).putOrigin(slot.lsn());
+            store(subscription).putSystemId(slot.systemId());
             ddl.notice("created replication slot \"" + subscription.slot() + "\" on publisher");
         }
     }

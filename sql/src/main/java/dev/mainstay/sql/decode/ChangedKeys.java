@@ -36,6 +36,9 @@ final class ChangedKeys implements AutoCloseable {
         ORIGINS,
         /// By a unique index and an updated row: the row that had this row's new entry.
         BLOCKERS,
+        /// By a rebuilt unique index and its values: the updated row that had them.
+        OLD_VALUES,
+
         /// The state of [UpdateOrder].
         VISITS
     }

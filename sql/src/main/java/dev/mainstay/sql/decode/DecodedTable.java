@@ -22,11 +22,13 @@ final class DecodedTable {
     /// The session's formats, with the names of `catalog`.
     final Formats formats;
 
-    /// The attribute numbers of the replica identity; empty if the table has none.
+    /// The attribute numbers of the replica identity's index; empty if there is no such index.
     final List<Integer> identity;
 
     /// Whether the rows are stored under their replica identity.
     final boolean isIdentityRowKey;
+
+    private final boolean isIdentityFull;
 
     /// @param types finds the columns' types, which may be gone from `catalog`
     DecodedTable(
@@ -36,9 +38,26 @@ final class DecodedTable {
         this.formats = formats.withNames(new RegTypeNames(catalog));
         layout = new TableLayout(relation, types);
         schema = schema(relation.namespace());
-        identity = ReplicaIdentity.columnsOf(relation);
         var index = ReplicaIdentity.indexOf(relation);
+        identity = index == null ? List.of() : ReplicaIdentity.columnsOf(relation);
         isIdentityRowKey = index != null && index.holdsRows();
+        isIdentityFull = relation.replicaIdentity().kind() == ReplicaIdentityKind.FULL;
+    }
+
+    private DecodedTable(DecodedTable table) {
+        catalog = table.catalog;
+        relation = table.relation;
+        layout = table.layout;
+        schema = table.schema;
+        formats = table.formats;
+        identity = List.of();
+        isIdentityRowKey = false;
+        isIdentityFull = true;
+    }
+
+    /// Returns this table as if it had REPLICA IDENTITY FULL.
+    DecodedTable withIdentityFull() {
+        return new DecodedTable(this);
     }
 
     String schema(int oid) {
@@ -51,7 +70,11 @@ final class DecodedTable {
     }
 
     boolean isIdentityFull() {
-        return relation.replicaIdentity().kind() == ReplicaIdentityKind.FULL;
+        return isIdentityFull;
+    }
+
+    boolean hasIdentity() {
+        return isIdentityFull || !identity.isEmpty();
     }
 
     boolean isIdentity(Relation.Column column) {

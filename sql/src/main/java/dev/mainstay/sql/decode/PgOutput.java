@@ -184,7 +184,7 @@ final class PgOutput implements OutputPlugin {
                 new Description(
                         table.schema,
                         table.relation.name(),
-                        published.identity(),
+                        table.isIdentityFull() ? ReplicaIdentityKind.FULL : published.identity(),
                         table.identity,
                         published.columns(),
                         types);
@@ -266,7 +266,7 @@ final class PgOutput implements OutputPlugin {
                 change.kind != RowChange.Kind.INSERT && published.passes(action, change::before);
         boolean hasRow =
                 change.kind != RowChange.Kind.DELETE && published.passes(action, change::after);
-        if (!hasRow && (!hadRow || table.identity.isEmpty())) {
+        if (!hasRow && (!hadRow || !table.hasIdentity())) {
             return;
         }
         prepare(table, published.description);

@@ -1,12 +1,15 @@
 package dev.mainstay.sql.decode;
 
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.decode.ChangedKeys.Space;
 import dev.mainstay.sql.decode.TransactionDecoder.Step;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.table.IndexKeys;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.BeforeImages;
 import dev.mainstay.sql.txn.DeadRanges;
+import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
@@ -36,25 +39,29 @@ final class TableDecoder {
     private final long revision;
     private final int storage;
     private final Space space;
+    private final TableKeys tableKeys;
+
+    /// The numbers under which blockers are noted: the storage number of a changed index, or a
+    /// negative one for a rebuilt index.
     private final List<Integer> uniqueIndexes;
 
     /// Whether some update must wait for another.
     private boolean hasBlockers;
 
     /// @param isRewritten whether the storage began as a copy of the table's rows
-    /// @param uniqueIndexes the storage numbers of the unique indexes with changed entries
     TableDecoder(
             DecodedTable table,
             ChangedKeys keys,
             OutputPlugin plugin,
             long revision,
             boolean isRewritten,
-            List<Integer> uniqueIndexes) {
+            TableKeys tableKeys) {
         this.table = table;
         this.keys = keys;
         this.plugin = plugin;
         this.revision = revision;
-        this.uniqueIndexes = uniqueIndexes;
+        this.tableKeys = tableKeys;
+        uniqueIndexes = new ArrayList<>(tableKeys.changedIndexes());
         storage = table.relation.storage();
         space = isRewritten ? Space.IMAGES : Space.CHANGES;
     }
@@ -123,8 +130,17 @@ final class TableDecoder {
     /// Returns the steps that send the updates and then the inserts.
     List<Step> updatesAndInserts() {
         var steps = new ArrayList<Step>();
-        uniqueIndexes.forEach(index ->
-                steps.add(forEach(index, (view, entry) -> noteBlocker(view, index, entry))));
+        tableKeys
+                .changedIndexes()
+                .forEach(index ->
+                        steps.add(
+                                forEach(index, (view, entry) -> noteBlocker(view, index, entry))));
+        for (var index : tableKeys.rebuiltIndexes()) {
+            int number = -1 - uniqueIndexes.size();
+            uniqueIndexes.add(number);
+            steps.add(forEach(storage, (view, row) -> noteOldValues(view, index, number, row)));
+            steps.add(forEach(storage, (view, row) -> noteNewValues(view, index, number, row)));
+        }
         steps.add(updates());
         steps.add(
                 forEach(
@@ -148,6 +164,44 @@ final class TableDecoder {
             keys.put(Space.BLOCKERS, blockerKey(index, taker), 0, giver);
             hasBlockers = true;
         }
+    }
+
+    private void noteOldValues(
+            ReadView view, Relation.Index index, int number, ChangedKeys.Entry row) {
+        var values = isUpdated(row) ? values(view, index, number, row.key(), true) : null;
+        if (values != null) {
+            keys.put(Space.OLD_VALUES, values, 0, row.key());
+        }
+    }
+
+    private void noteNewValues(
+            ReadView view, Relation.Index index, int number, ChangedKeys.Entry row) {
+        var values =
+                isUpdated(row) ? values(view, index, number, updatedKey(row.key()), false) : null;
+        var giver = values == null ? null : keys.value(Space.OLD_VALUES, values);
+        if (giver != null && !Arrays.equals(giver, row.key())) {
+            keys.put(Space.BLOCKERS, blockerKey(number, row.key()), 0, giver);
+            hasBlockers = true;
+        }
+    }
+
+    /// Returns a row's values in an index as a key of [Space#OLD_VALUES], or null if a NULL keeps
+    /// them from colliding. The key holds text, since the index may be for other types than the row
+    /// has.
+    private byte @Nullable [] values(
+            ReadView view, Relation.Index index, int number, byte[] key, boolean isOld) {
+        @Nullable Object[] row =
+                decode(view, key, isOld ? oldValue(view, key) : newValue(view, key), 0);
+        var sink = new ByteSink(32).int32(storage).int32(number);
+        for (var part : index.parts()) {
+            var value = LargeValue.resolve(row[part.column() - 1]);
+            if (value == null && index.areNullsDistinct()) {
+                return null;
+            }
+            var codec = table.type(table.relation.column(part.column())).codec();
+            sink.text(value == null ? "" : "'" + codec.format(value, table.formats));
+        }
+        return sink.toByteArray();
     }
 
     private static byte[] blockerKey(int index, byte[] row) {
@@ -181,7 +235,7 @@ final class TableDecoder {
                                 return;
                             }
                             // A row without a replica identity cannot be deleted to break a cycle.
-                            if (hasBlockers && !table.identity.isEmpty()) {
+                            if (hasBlockers && tableKeys.identified().hasIdentity()) {
                                 order.begin(row.key());
                             } else {
                                 send(view, RowChange.Kind.UPDATE, row.key(), target);
@@ -244,7 +298,7 @@ final class TableDecoder {
             byte @Nullable [] newKey) {
         plugin.change(
                 new RowChange(
-                        table,
+                        oldKey == null ? table : tableKeys.identified(),
                         kind,
                         oldKey != null && newKey != null,
                         !Arrays.equals(oldKey, newKey),

@@ -126,7 +126,7 @@ final class TestDecoding implements OutputPlugin {
                 queue.newMessage().text("table " + name(change.table) + ": " + change.kind + ":");
         if (change.kind == RowChange.Kind.DELETE) {
             queue.addChange(
-                    change.table.identity.isEmpty()
+                    !change.table.hasIdentity()
                             ? message.text(" (no-tuple-data)")
                             : oldIdentity(message, change));
             return;

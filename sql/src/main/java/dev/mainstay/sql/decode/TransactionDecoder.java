@@ -204,13 +204,13 @@ final class TransactionDecoder implements HistoryReader.Visitor, AutoCloseable {
                                 .add(change));
         for (var statement : statements.values()) {
             var tables = replacedTables(statement, before, after);
-            planRound(tables, before, planned);
+            planRound(tables, before, after, planned);
             var cause = statement.getFirst().cause();
             if (cause.kind() == StorageChange.Kind.TRUNCATE) {
                 planTruncate(tables, cause, planned);
             }
         }
-        planRound(remainingTables(before, after), before, planned);
+        planRound(remainingTables(before, after), before, after, planned);
         if (changesCatalog || !planned.isEmpty()) {
             plugin.queue().beginTransaction(commit);
             plugin.begin();
@@ -283,7 +283,10 @@ final class TransactionDecoder implements HistoryReader.Visitor, AutoCloseable {
     }
 
     private void planRound(
-            Collection<DecodedTable> unordered, DecodedCatalog before, ArrayDeque<Step> planned) {
+            Collection<DecodedTable> unordered,
+            DecodedCatalog before,
+            DecodedCatalog after,
+            ArrayDeque<Step> planned) {
         var tables = DecodedCatalog.parentsFirst(unordered);
         if (changesCatalog) {
             planTruncate(
@@ -306,7 +309,7 @@ final class TransactionDecoder implements HistoryReader.Visitor, AutoCloseable {
                             plugin,
                             commit.revision(),
                             isRewritten,
-                            uniqueIndexes(table.relation, before));
+                            keysOf(table, before, after));
             if (!isRewritten && loaded.contains(table.relation.storage())) {
                 others.add(rows.loadedRows());
             } else {
@@ -316,6 +319,15 @@ final class TransactionDecoder implements HistoryReader.Visitor, AutoCloseable {
         }
         planned.addAll(deletes.reversed());
         planned.addAll(others);
+    }
+
+    private TableKeys keysOf(DecodedTable table, DecodedCatalog before, DecodedCatalog after) {
+        int oid = table.relation.oid();
+        var indexes = uniqueIndexes(table.relation, before);
+        return altered.contains(oid)
+                ? TableKeys.ofAltered(
+                        table, before.view.relation(oid), after.view.relation(oid), indexes)
+                : new TableKeys(table, indexes, List.of());
     }
 
     /// Returns the unique indexes with changed entries, also those that the transaction has dropped

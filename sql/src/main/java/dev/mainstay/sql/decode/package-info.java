@@ -2,7 +2,7 @@
 /// [LogicalDecoder].
 ///
 /// - From changed keys to changed rows: [TransactionDecoder], [TableDecoder], [UpdateOrder],
-///   [ChangedKeys], [DecodedCatalog], [DecodedTable], [RowChange].
+///   [ChangedKeys], [DecodedCatalog], [DecodedTable], [TableKeys], [RowChange].
 /// - From rows to messages: [OutputPlugin], [PgOutput], [TestDecoding], [PluginOption],
 ///   [MessageBuilder], [MessageQueue]; as rows of SQL, [SlotChanges].
 /// - The protocol: [ReplicationCommand], [ReplicationParser], [WalSender], [SlotFeedback],

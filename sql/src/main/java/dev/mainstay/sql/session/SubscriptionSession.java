@@ -1,6 +1,5 @@
 package dev.mainstay.sql.session;
 
-import org.jspecify.annotations.Nullable;
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.error.Notice;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The session of a subscription's worker: it writes the publisher's rows, as the subscription's
 /// owner and with `session_replication_role = replica`. Used by the worker's thread, except for
@@ -105,14 +105,15 @@ public final class SubscriptionSession implements AutoCloseable {
             }
             descriptorRevision = descriptor.revision();
             skipLsn = store().skipLsn();
-systemId = store().systemId();
+            systemId = store().systemId();
             tables.clear();
             tables.putAll(store().tables());
             finish();
         });
     }
 
-    /// Throws 55000 unless the server is the one to which the subscription has first connected, or a standby of it. Another server's changes would be skipped up to [#position].
+    /// Throws 55000 unless the server is the one to which the subscription has first connected, or
+    /// a standby of it. Another server's changes would be skipped up to [#position].
     public void checkPublisher(String actualId) {
         if (systemId == null) {
             run(() -> {
@@ -122,9 +123,13 @@ systemId = store().systemId();
             });
             systemId = actualId;
         } else if (!systemId.equals(actualId)) {
-            throw new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                    "the publisher has the system identifier %s, but the subscription follows %s".formatted(actualId, systemId))
-                .withHint("Correct the connection string. To follow another server, create a new subscription.");
+            throw new SqlException(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "the publisher has the system identifier %s, but the subscription follows %s"
+                                    .formatted(actualId, systemId))
+                    .withHint(
+                            "Correct the connection string. To follow another server, create a new"
+                                    + " subscription.");
         }
     }
 

@@ -81,7 +81,8 @@ public final class SubscriptionStore {
         put(key(ORIGIN), new ByteSink(16).int64(remoteLsn).int64(transaction.store().lsn()));
     }
 
-    /// Returns the system identifier of the server whose LSNs are stored here, or null before the first connection.
+    /// Returns the system identifier of the server whose LSNs are stored here, or null before the
+    /// first connection.
     public @Nullable String systemId() {
         var from = fields(transaction.get(key(PUBLISHER)));
         return from == null ? null : from.text();
