@@ -226,20 +226,24 @@ final class LocalCluster {
                                 leader,
                                 folder.path()));
         var sql = String.join(",", nodes.stream().map(LocalCluster::sqlAddress).toList());
-        boolean isStandby =
-                nodes.stream()
-                        .flatMap(node -> node.report().stream())
-                        .anyMatch(report -> report.role().startsWith("standby"));
+        var reports = nodes.stream().flatMap(node -> node.report().stream()).toList();
+        boolean isFenced = reports.stream().anyMatch(NodeReport::isFenced);
+        boolean isReadOnly =
+                isFenced
+                        || reports.stream().anyMatch(report -> report.role().startsWith("standby"));
         say(
                 "SQL       psql 'postgresql://postgres@"
                         + sql
-                        + (isStandby ? "/'" : "/?target_session_attrs=read-write'"));
+                        + (isReadOnly ? "/'" : "/?target_session_attrs=read-write'"));
         say(
                 "keys      etcdctl --endpoints="
                         + endpoints
-                        + (isStandby ? " get hello" : " put hello world"));
+                        + (isReadOnly ? " get hello" : " put hello world"));
         say("watch     bin/mainstay status --endpoints " + endpoints);
         say("health    http://" + httpAddress(nodes.getFirst()) + "/cluster");
+        if (isFenced) {
+            say("The cluster is fenced, and takes no writes: see mainstay site --help");
+        }
         for (var node : nodes) {
             if (node.report().filter(NodeReport::isDiskFull).isPresent()) {
                 say(NodeReport.nearlyFull(node.name()));

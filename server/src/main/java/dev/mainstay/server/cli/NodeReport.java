@@ -18,6 +18,7 @@ import java.util.Set;
 /// @param isReady whether it is a serving leader, a follower that has caught up, or fenced
 /// @param lag the log entries that it knows to be committed and has not applied
 /// @param isDiskFull whether it refuses writes that need space
+/// @param isFenced whether it refuses all writes, because another site takes over
 record NodeReport(
         String role,
         String leader,
@@ -25,7 +26,8 @@ record NodeReport(
         long term,
         long applied,
         long lag,
-        boolean isDiskFull) {
+        boolean isDiskFull,
+        boolean isFenced) {
 
     static final Optional<NodeReport> NONE = Optional.empty();
 
@@ -80,16 +82,17 @@ record NodeReport(
     private static Optional<NodeReport> parse(String body) {
         try {
             var status = ConfigFactory.parseString(body).getConfig("mainstay");
+            boolean isFenced = status.hasPath("fenced") && status.getBoolean("fenced");
             return Optional.of(
                     new NodeReport(
                             status.getString("role"),
                             status.getString("leader"),
-                            status.getBoolean("ready")
-                                    || (status.hasPath("fenced") && status.getBoolean("fenced")),
+                            status.getBoolean("ready") || isFenced,
                             status.getLong("term"),
                             status.getLong("applied"),
                             status.getLong("lag"),
-                            status.hasPath("disk_full") && status.getBoolean("disk_full")));
+                            status.hasPath("disk_full") && status.getBoolean("disk_full"),
+                            isFenced));
         } catch (ConfigException _) {
             // Something else listens there.
             return Optional.empty();
