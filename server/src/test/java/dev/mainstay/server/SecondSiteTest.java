@@ -7,7 +7,10 @@ import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.MembershipText;
 import dev.mainstay.server.admin.TextCalls;
+import dev.mainstay.server.archive.store.ArchiveFiles;
+import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.backup.BackupFile;
+import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.follow.ArchiveSource;
 import dev.mainstay.server.follow.FollowFile;
 import dev.mainstay.server.follow.Following;
@@ -60,7 +63,11 @@ class SecondSiteTest {
     }
 
     private List<InProcessNode> standby(InProcessNode primary, int count) throws Exception {
-        var nodes = configure("b", count);
+        return standby(primary, configure("b", count));
+    }
+
+    private List<InProcessNode> standby(InProcessNode primary, List<InProcessNode> nodes)
+            throws Exception {
         var site = new Membership(nodes.stream().map(InProcessNode::member).toList(), List.of());
         for (var node : nodes) {
             new Bootstrap(node.id(), 1, List.of()).write(node.config().directory());
@@ -162,7 +169,8 @@ class SecondSiteTest {
         a.awaitSql(HEALTH, "fenced");
         assertRefusesWrites(a);
         long term = a.probe().state().term();
-        assertThat(b.sites("Promote", Map.of("force", "true"))).containsKey("is_lossless");
+        assertThat(b.sites("Promote", Map.of("force", "true")))
+                .containsEntry("is_lossless", "false");
         awaitRole(List.of(b), "primary");
         awaitRole(List.of(a), "standby");
         insert(b, "3");
@@ -196,6 +204,73 @@ class SecondSiteTest {
         var _ = a.sites("Resume", Map.of());
         insert(a, "2");
         b.awaitSql(VALUES, "1,2");
+
+        // A standby that lags would repeat its switchover with the fence that it has.
+        var repeated =
+                Map.of(
+                        "id",
+                        "7",
+                        "target",
+                        b.address(),
+                        "site",
+                        b.address(),
+                        "is_repeated",
+                        "true");
+        assertThatThrownBy(() -> peerCall(a, "Fence", repeated)).hasMessageContaining("lifted");
+        insert(a, "3");
+    }
+
+    @Test
+    @Tag("long")
+    void aSwitch_completesTheArchive_andKeepsSlots_andALossyPromotionStopsThem() throws Exception {
+        var a = primary(1).getFirst();
+        var b = standby(a, 1).getFirst();
+        var url = "file://" + folder.resolve("archive");
+        a.sql("ALTER SYSTEM SET archive_timeout = 3600");
+        a.sql("ALTER SYSTEM SET ha.archive = '" + url + "'");
+        a.awaitSql("SELECT count(*) FROM ha.recovery_window", "1");
+        var timeline = a.sql("SELECT timeline FROM ha.recovery_window");
+        a.sql("SELECT pg_create_logical_replication_slot('s', 'test_decoding')");
+        insert(a, "2");
+        long lsn = a.probe().position().lsn();
+        var _ = b.sites("Switchover", Map.of());
+        awaitRole(List.of(b), "primary");
+        awaitRole(List.of(a), "standby");
+        try (var files = ArchiveFiles.open(url, ArchiveAccess.DEFAULT)) {
+            assertThat(new Timeline(files, timeline).list().windows().getLast().newest().lsn())
+                    .isGreaterThan(lsn);
+        }
+        var read = "SELECT count(*) FROM pg_logical_slot_get_changes('s', NULL, NULL)";
+        assertThat(b.sql(read)).isEqualTo("3");
+
+        stop(b);
+        var _ = a.sites("Promote", Map.of("force", "true"));
+        awaitRole(List.of(a), "primary");
+        assertThatThrownBy(() -> a.sql(read)).hasMessageContaining("commits that were lost");
+    }
+
+    @Test
+    @Tag("long")
+    void ofTwoPromotedStandbys_onlyTheLaterTakesWrites() throws Exception {
+        var a = primary(1).getFirst();
+        var b = standby(a, 1).getFirst();
+        var c = standby(a, configure("c", 1)).getFirst();
+        insert(a, "2");
+        b.awaitSql(VALUES, "1,2");
+        c.awaitSql(VALUES, "1,2");
+        stop(a);
+        var _ = b.sites("Promote", Map.of("force", "true"));
+        awaitRole(List.of(b), "primary");
+        var _ = awaitStatus(c, "is_live", "false"::equals);
+        assertThatThrownBy(() -> c.sites("Promote", Map.of()))
+                .hasMessageContaining("another standby has been promoted");
+
+        var _ = c.sites("Promote", Map.of("force", "true"));
+        awaitRole(List.of(c), "primary");
+        b.awaitSql(HEALTH, "fenced");
+        insert(c, "3");
+        var _ = b.sites("Follow", Map.of("sources", c.address()));
+        b.awaitSql(VALUES, "1,2,3");
     }
 
     @Test

@@ -10,6 +10,10 @@ import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.statemachine.command.Command.PutSetting;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.mvcc.Forks;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +61,38 @@ class SlotsTest {
                 .contains("2");
         var end = ask("select ha.snapshot_lsn()");
         assertThat(ask(advance.formatted("FFFFFFFF/0"))).isEqualTo(end);
+    }
+
+    @Test
+    void afterAFork_aConsumerGoesOn_onlyFromAPositionBeforeIt() {
+        ask("create table t (a int)");
+        var begin = ask("select lsn from pg_create_logical_replication_slot('s', 'test_decoding')");
+        ask("insert into t values (1)");
+        try (var view = transactions.store().open()) {
+            var fork = view.position();
+            var id = new TxnId(0, transactions.store().newId());
+            var pipeline = transactions.store().openPipeline();
+            pipeline.send(
+                    new PutSetting(
+                            id, fork.revision(), Forks.setting(fork), Forks.value(fork), null),
+                    0,
+                    _ -> {});
+            pipeline.finish();
+        }
+        ask("select pg_create_logical_replication_slot('later', 'test_decoding')");
+        ask("insert into t values (2)");
+        var read = "select count(*) from pg_logical_slot_get_changes('%s', null, null)";
+
+        for (var refused :
+                List.of(
+                        read.formatted("s"),
+                        "select pg_copy_logical_replication_slot('s', 'copy')",
+                        "select pg_replication_slot_advance('s', ha.snapshot_lsn())")) {
+            assertThat(ask(refused)).startsWith("! 55000").contains("commits that were lost");
+        }
+        assertThat(ask(read.formatted("later"))).isEqualTo("3");
+        ask("select pg_replication_slot_advance('s', '%s')".formatted(begin));
+        assertThat(ask(read.formatted("s"))).isEqualTo("6");
     }
 
     @Test

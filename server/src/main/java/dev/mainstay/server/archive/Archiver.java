@@ -171,7 +171,7 @@ public final class Archiver implements AutoCloseable {
     public void flush() throws InterruptedException {
         var running = workers;
         if (running != null
-                && gateway.leadingTerm() != 0
+                && log.leadingTerm() != 0
                 && state.status().isOpen()
                 && !running.leader.flush(FLUSH_WAIT)) {
             LOG.warn("stops before the newest commits are archived");

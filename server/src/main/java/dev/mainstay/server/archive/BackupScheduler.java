@@ -2,7 +2,6 @@ package dev.mainstay.server.archive;
 
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.archive.ArchiveStatus.Backup;
-import dev.mainstay.server.archive.store.DamagedFileException;
 import dev.mainstay.server.archive.timeline.BaseBackup;
 import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.gateway.Gateway;
@@ -13,15 +12,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Decides when a base backup is due, and which member takes it. Belongs to the [LeaderArchiver]'s
 /// thread.
 ///
 /// The request is part of the replicated status, so a base backup goes on through a failover.
 final class BackupScheduler {
-    private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
 
     /// The pause after a failure, after a gap that other members may fill, and between two checks
@@ -132,7 +128,7 @@ final class BackupScheduler {
         boolean isUsable =
                 newest != null
                         && windows.getLast().newest().index() >= archivedIndex
-                        && isWhole(newest);
+                        && timeline.listWhole().backups().contains(newest);
         usable = isUsable ? newest : null;
         long micros = newest == null ? 0 : newest.at().micros();
         state.update(
@@ -152,17 +148,6 @@ final class BackupScheduler {
                                                     .at(status.log().index(), ArchiveStatus.NO_GAP)
                                             : status.log());
                 });
-    }
-
-    private boolean isWhole(BaseBackup backup) throws IOException {
-        try {
-            var contents = timeline.contents();
-            return timeline.read(backup).files().stream()
-                    .allMatch(file -> contents.containsKey(file.hash()));
-        } catch (DamagedFileException e) {
-            LOG.warn("{}", e.getMessage());
-            return false;
-        }
     }
 
     /// Asks a follower if there is one. The follower that took the last base backup is best,

@@ -36,6 +36,7 @@ final class LeaderArchiver implements ArchiveTask {
     private @Nullable ArchiveSettings lastSettings;
     private @Nullable Connection connection;
     private int failuresInARow;
+    private boolean wasFenced;
     private long retryNanos = System.nanoTime();
 
     /// Set by the thread that stops the node, and completed with whether the log is archived.
@@ -66,8 +67,8 @@ final class LeaderArchiver implements ArchiveTask {
     private void serveFlush(TransferMonitor monitor) throws IOException {
         var request = flushRequest.getAndSet(null);
         try {
-            if (request != null && connection != null) {
-                connection.shipper.shipRest(monitor);
+            if (request != null) {
+                shipRest(monitor);
                 request.complete(true);
             }
         } finally {
@@ -77,9 +78,38 @@ final class LeaderArchiver implements ArchiveTask {
         }
     }
 
+    /// Archives what is committed, because this member may never write to the timeline again.
+    private void shipRest(TransferMonitor monitor) throws IOException {
+        var status = state.status();
+        if (status.isOpen() && log.leadingTerm() != 0 && !gateway.isDiverged()) {
+            disconnect();
+            try (var files = ArchiveFiles.open(status.url(), access)) {
+                new LogShipper(gateway, log, state, new Timeline(files, status.timeline()), term)
+                        .shipRest(monitor);
+            }
+        }
+    }
+
+    /// Makes one attempt to complete the timeline when another site takes over, or when the cluster
+    /// leaves an archive that works.
+    private void finishTimeline(ArchiveSettings settings, TransferMonitor monitor) {
+        boolean isFenced = gateway.isFenced();
+        boolean isLeft = connection != null && !settings.url().equals(state.status().url());
+        try {
+            if (isLeft || (isFenced && !wasFenced)) {
+                shipRest(monitor);
+            }
+        } catch (IOException e) {
+            LOG.warn("leaves the archive without the newest commits: {}", ArchiveTask.describe(e));
+        } finally {
+            wasFenced = isFenced;
+        }
+    }
+
     @Override
     public void step(ArchiveSettings settings, TransferMonitor monitor) throws IOException {
         serveFlush(monitor);
+        finishTimeline(settings, monitor);
         long leading = gateway.isDiverged() ? 0 : gateway.leadingTerm();
         if (leading != term || !settings.equals(lastSettings)) {
             disconnect();

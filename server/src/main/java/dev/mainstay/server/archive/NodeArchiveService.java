@@ -123,7 +123,7 @@ final class NodeArchiveService implements ArchiveService {
         try (var files = ArchiveFiles.open(status.url(), access)) {
             var timeline = new Timeline(files, status.timeline());
             timeline.checkAccess();
-            return timeline.list().windows().reversed().stream()
+            return timeline.listWhole().windows().reversed().stream()
                     .map(window ->
                             new Window(
                                     window.oldest().micros() - EPOCH_MICROS,

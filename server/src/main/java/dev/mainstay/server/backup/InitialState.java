@@ -16,6 +16,14 @@ public interface InitialState {
     /// Writes the state into the directory `image`, which does not exist yet.
     void writeTo(Path image) throws IOException;
 
+    /// Returns this state for a cluster that may have the id of the cluster that the state is from.
+    default InitialState withOwnOrigin() {
+        return image -> {
+            writeTo(image);
+            StateImage.beginOrigin(image);
+        };
+    }
+
     /// Returns the state in a file that [BackupSource] reads.
     static InitialState ofBackup(Path file) {
         return new InitialState() {

@@ -1,6 +1,7 @@
 package dev.mainstay.server.backup;
 
 import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.server.group.Timelines;
 import dev.mainstay.statemachine.Digest;
 import dev.mainstay.statemachine.MvccStore;
 import dev.mainstay.statemachine.Store;
@@ -10,6 +11,7 @@ import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.feed.ChangeFeed;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.MalformedBytesException;
 import dev.mainstay.statemachine.mvcc.MetaRows;
 import dev.mainstay.statemachine.mvcc.Position;
@@ -22,13 +24,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Operations on a directory that holds a whole state and is not in use by a node.
 public final class StateImage {
@@ -91,12 +97,16 @@ public final class StateImage {
             if (digest.state() != store.digest().state()) {
                 throw new IOException("the state in " + directory + " is damaged");
             }
+            var fork = store.position();
             // A copy of an old primary takes writes again.
-            removeSetting(store, Fence.SETTING);
-            // The new cluster begins a timeline of its own in the archive, even if `node.group`
-            // gives
-            // it the old cluster's id.
-            removeSetting(store, ARCHIVE_STATUS);
+            putSetting(store, Fence.SETTING, null);
+            // The new cluster begins a timeline of its own in the archive, even with the old id.
+            putSetting(store, ARCHIVE_STATUS, null);
+            try (var view = store.openReadView()) {
+                if (Forks.areNeeded(view)) {
+                    putSetting(store, Forks.setting(fork), Forks.value(fork));
+                }
+            }
             store.advance(store.position().index() + 1, FIRST_TERM);
             var _ = store.flush();
             return digest;
@@ -105,18 +115,29 @@ public final class StateImage {
         }
     }
 
-    private static void removeSetting(Store store, String name) {
-        byte[] value;
-        try (var view = store.openReadView()) {
-            value = view.setting(name);
+    /// Gives the state in `directory` an [origin][Timelines#origin] of its own. A new cluster with
+    /// the old cluster's id needs one, or the old cluster's standby would apply its entries.
+    public static void beginOrigin(Path directory) {
+        try (var store = open(directory)) {
+            var timelines = new Timelines(new SecureRandom().nextLong() | 1, List.of());
+            putSetting(store, Timelines.SETTING, timelines.text().getBytes(StandardCharsets.UTF_8));
+            var _ = store.flush();
         }
-        if (value == null) {
+    }
+
+    /// @param value null to remove the setting
+    private static void putSetting(Store store, String name, byte @Nullable [] value) {
+        byte[] old;
+        try (var view = store.openReadView()) {
+            old = view.setting(name);
+        }
+        if (Arrays.equals(old, value)) {
             return;
         }
         var at = store.position();
         // The id must be the same on all members, and new: a state may be restored more than once.
         var command =
-                new Command.PutSetting(new TxnId(-1, at.index()), at.revision(), name, null, value);
+                new Command.PutSetting(new TxnId(-1, at.index()), at.revision(), name, value, old);
         var encoded = List.of(ByteBuffer.wrap(CommandCodec.encode(command)));
         var _ = store.apply(at.index() + 1, at.term(), at.micros(), encoded, _ -> false);
     }

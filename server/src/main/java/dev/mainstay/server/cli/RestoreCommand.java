@@ -216,7 +216,7 @@ final class RestoreCommand implements Callable<Integer> {
             long group = config.group() == 0 ? MemberAddresses.newNumber() : config.group();
             var _ =
                     starter.restore(
-                            state,
+                            config.group() == 0 ? state : state.withOwnOrigin(),
                             config.directory(),
                             new BootstrapOptions(group, self.id(), List.of(self)));
             if (OwnCertificates.createAuthority(config, isEncrypted)) {

@@ -30,6 +30,6 @@ enum Continuation {
         if (next != null && next.fence() != 0 && next.fence() == WriteFence.Value.of(view).id()) {
             return REWIND;
         }
-        return isReplaceable || source.number() > own.number() ? DIVERGED : NONE;
+        return isReplaceable || source.isNewerThan(own) ? DIVERGED : NONE;
     }
 }

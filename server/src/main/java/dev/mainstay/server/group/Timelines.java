@@ -6,6 +6,7 @@ import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,10 +18,15 @@ import org.jspecify.annotations.Nullable;
 /// Raft guarantees that an index and a term name one entry only within one group. A promoted
 /// standby and its old primary may both go on from the same position, so each promotion starts a
 /// timeline with a random id.
-public record Timelines(List<Timeline> promotions) {
+///
+/// @param origin 0, or a random number if a restore has begun this history under a given cluster
+///   id. Histories with different origins have nothing to do with each other
+public record Timelines(long origin, List<Timeline> promotions) {
 
     public static final String SETTING = "site.timelines";
-    public static final Timelines NONE = new Timelines(List.of());
+    public static final Timelines NONE = new Timelines(0, List.of());
+
+    private static final String ORIGIN = "origin ";
 
     /// @param fork the last entry that this timeline shares with the one before
     /// @param fence the id of the fence under which the state was at the fork; 0 for none
@@ -43,27 +49,33 @@ public record Timelines(List<Timeline> promotions) {
 
     public static Timelines parse(String text) {
         var promotions = new ArrayList<Timeline>();
+        long origin = 0;
         for (var line : text.lines().toList()) {
+            if (line.startsWith(ORIGIN)) {
+                origin = Long.parseLong(line.substring(ORIGIN.length()));
+                continue;
+            }
             var numbers = Arrays.stream(line.split(" ", -1)).mapToLong(Long::parseLong).toArray();
             var fork = new LogPosition(numbers[1], new LogIndex(numbers[2]));
             promotions.add(new Timeline(numbers[0], fork, numbers[3], numbers[4]));
         }
-        return new Timelines(promotions);
+        return new Timelines(origin, promotions);
     }
 
     public String text() {
-        return promotions.stream()
-                .map(t ->
-                        t.id
-                                + " "
-                                + t.fork.term()
-                                + " "
-                                + t.fork.index().value()
-                                + " "
-                                + t.fence
-                                + " "
-                                + t.term)
-                .collect(Collectors.joining("\n"));
+        return (origin == 0 ? "" : ORIGIN + origin + "\n")
+                + promotions.stream()
+                        .map(t ->
+                                t.id
+                                        + " "
+                                        + t.fork.term()
+                                        + " "
+                                        + t.fork.index().value()
+                                        + " "
+                                        + t.fence
+                                        + " "
+                                        + t.term)
+                        .collect(Collectors.joining("\n"));
     }
 
     /// Returns the id of the newest timeline, which is 0 before the first promotion.
@@ -76,15 +88,33 @@ public record Timelines(List<Timeline> promotions) {
         return promotions.size() + 1;
     }
 
+    /// Returns whether this history has had more promotions than `other` since their origin.
+    public boolean isNewerThan(Timelines other) {
+        return origin == other.origin && number() > other.number();
+    }
+
+    /// Decides between two standbys of one primary that were both promoted. The promotion with the
+    /// higher term wins, which is the later one if it could reach the other.
+    public boolean outranks(Timelines other) {
+        return origin == other.origin
+                && number() == other.number()
+                && !promotions.isEmpty()
+                && Comparator.comparingLong(Timeline::term)
+                                .thenComparingLong(Timeline::id)
+                                .compare(promotions.getLast(), other.promotions.getLast())
+                        > 0;
+    }
+
     public Timelines then(Timeline next) {
-        return new Timelines(Stream.concat(promotions.stream(), Stream.of(next)).toList());
+        return new Timelines(origin, Stream.concat(promotions.stream(), Stream.of(next)).toList());
     }
 
     /// Returns the timeline by which this history has left the current one of `earlier`; null if it
     /// has not left it, or never was on it.
     public @Nullable Timeline after(Timelines earlier) {
         int shared = earlier.promotions.size();
-        return shared < promotions.size()
+        return origin == earlier.origin
+                        && shared < promotions.size()
                         && promotions.subList(0, shared).equals(earlier.promotions)
                 ? promotions.get(shared)
                 : null;
@@ -93,6 +123,6 @@ public record Timelines(List<Timeline> promotions) {
     /// Returns whether a state at `index` of the history `other` is a prefix of this history.
     public boolean continues(Timelines other, long index) {
         var next = after(other);
-        return next == null ? equals(other) : index <= next.fork.index().value();
+        return index < 0 || (next == null ? equals(other) : index <= next.fork.index().value());
     }
 }

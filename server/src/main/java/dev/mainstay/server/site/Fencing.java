@@ -9,6 +9,7 @@ import dev.mainstay.server.gateway.WriteFence;
 import dev.mainstay.server.group.Timelines;
 import dev.mainstay.statemachine.apply.Fence;
 import dev.mainstay.statemachine.command.Command.PutSetting;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
@@ -89,6 +90,15 @@ final class Fencing {
             settings.put(Fence.SETTING, fence.bytes(), ABSENT);
         } finally {
             gateway.fence().setClosing(false);
+        }
+    }
+
+    /// Fails unless the fence of an earlier attempt still stands. A lifted fence is never set
+    /// again: its id stands for one state, and a standby that lags may still have that state.
+    void confirm(WriteFence.Value fence) throws LogOperationException, IOException {
+        var own = node.probeSelf();
+        if (own.fence() != fence.id() || !own.state().isLive()) {
+            throw SiteNode.refusal("the fence of the earlier attempt may have been lifted");
         }
     }
 

@@ -6,12 +6,15 @@ import dev.mainstay.consensus.MembershipText;
 import dev.mainstay.server.follow.PrimaryPosition;
 import dev.mainstay.server.follow.Probe;
 import dev.mainstay.server.follow.PulledLog;
+import dev.mainstay.server.group.Timelines;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// One attempt to promote a standby cluster, run by the node that the operator has asked.
 ///
@@ -43,6 +46,9 @@ final class Promotion {
     private Membership surveyed = Membership.NONE;
 
     private boolean isUnderWay;
+
+    /// The term of another standby that has been promoted; 0 if none is known.
+    private long successorTerm;
 
     Promotion(SiteNode node) throws LogOperationException {
         this.node = node;
@@ -107,6 +113,22 @@ final class Promotion {
                         .anyMatch(probe -> probe.state().isLive() && probe.fence() == 0);
     }
 
+    /// Returns the address of a primary that another standby of the same primary has become; null
+    /// if none answers.
+    @Nullable String findSuccessor() {
+        var own = Timelines.of(node.gateway.store());
+        var others = new ArrayList<>(node.standbys());
+        others.removeAll(SiteNode.addresses(site()));
+        for (var answer : node.probeTwice(others).entrySet()) {
+            var other = answer.getValue();
+            if (!other.isStandby() && SiteWatch.supersedes(other, own)) {
+                successorTerm = other.state().term();
+                return answer.getKey();
+            }
+        }
+        return null;
+    }
+
     /// Pauses the site, and returns its most advanced node.
     Probe prepare() throws LogOperationException, IOException {
         try {
@@ -164,12 +186,14 @@ final class Promotion {
 
     /// Promotes the site from the state of `best`, and returns what the operator must know of
     /// losses.
-    Map<String, String> commit(Probe best) throws LogOperationException {
+    ///
+    /// @param isLossless whether the primary has just confirmed the fence that `best` has. The
+    ///   fence alone proves nothing, because it may have been lifted since
+    Map<String, String> commit(Probe best, boolean isLossless) throws LogOperationException {
         long term =
                 answers.values().stream()
                                 .mapToLong(probe -> probe.state().term())
-                                .max()
-                                .orElseThrow()
+                                .reduce(successorTerm, Math::max)
                         + 1;
         var address = site().find(best.state().id()).orElseThrow().grpcAddress();
         try {
@@ -181,7 +205,9 @@ final class Promotion {
                                     "founders",
                                     MembershipText.format(site()),
                                     "term",
-                                    Long.toString(term)),
+                                    Long.toString(term),
+                                    "is_lossless",
+                                    Boolean.toString(isLossless)),
                             CALL_TIMEOUT);
         } catch (LogOperationException e) {
             throw SiteNode.refusal(
@@ -194,7 +220,7 @@ final class Promotion {
                         .orElseThrow();
         var report = new HashMap<>(SiteService.describe(best.position(), primary));
         report.put("node", best.state().id().name());
-        report.put("is_lossless", Boolean.toString(best.fence() != 0));
+        report.put("is_lossless", Boolean.toString(isLossless));
         return report;
     }
 }

@@ -16,6 +16,7 @@ import dev.mainstay.statemachine.apply.Fence;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +38,13 @@ import java.util.TreeMap;
 ///
 /// @param founders the nodes of the standby cluster
 /// @param term higher than every term that the standby's nodes have seen
-record PromotionEntry(long cluster, Membership founders, long term, CascadingReplicas replicas) {
+/// @param isLossless whether the state is known to have all commits of the old primary
+record PromotionEntry(
+        long cluster,
+        Membership founders,
+        long term,
+        boolean isLossless,
+        CascadingReplicas replicas) {
 
     CommittedEntry after(ReadView state) {
         var random = new SecureRandom();
@@ -75,6 +82,10 @@ record PromotionEntry(long cluster, Membership founders, long term, CascadingRep
         settings.put(Fence.SETTING, Optional.empty());
         settings.put(Timelines.SETTING, text(Timelines.of(state).then(timeline).text()));
         settings.put(Founders.SETTING, text(MembershipText.format(founders)));
+        if (!isLossless && Forks.areNeeded(state)) {
+            settings.put(
+                    Forks.setting(state.position()), Optional.of(Forks.value(state.position())));
+        }
         for (var prefix : List.of(replicas.prefix(), MemberAnnouncements.PREFIX)) {
             state.settings(prefix)
                     .forEach(setting -> settings.put(setting.name(), Optional.empty()));

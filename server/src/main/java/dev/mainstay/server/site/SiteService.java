@@ -177,7 +177,13 @@ public final class SiteService {
                     "the primary is alive: mainstay site switchover loses nothing. To promote"
                             + " anyway, add --force");
         }
-        return promotion.commit(promotion.prepare());
+        var successor = promotion.findSuccessor();
+        if (successor != null && !isForced(request)) {
+            throw SiteNode.refusal(
+                    "another standby has been promoted. To follow it: mainstay site follow %s. To promote anyway, add --force"
+                            .formatted(successor));
+        }
+        return promotion.commit(promotion.prepare(), false);
     }
 
     private Map<String, String> switchOver()
@@ -257,7 +263,7 @@ public final class SiteService {
         }
         var theirs = primary.state().timelines();
         boolean isSafe =
-                theirs.number() > own.state().timelines().number()
+                SiteWatch.supersedes(primary, own.state().timelines())
                         || (own.isStandby() && theirs.equals(own.state().timelines()));
         if (!isSafe && !isForced) {
             throw SiteNode.refusal(
@@ -303,6 +309,7 @@ public final class SiteService {
                                         node.cluster,
                                         founders,
                                         Long.parseLong(text(request, "term")),
+                                        text(request, "is_lossless").equals("true"),
                                         replicas)
                                 ::after);
         return DONE;
@@ -331,8 +338,12 @@ public final class SiteService {
     }
 
     private Map<String, String> fence(Map<String, String> request)
-            throws LogOperationException, InterruptedException {
+            throws LogOperationException, IOException, InterruptedException {
         requireFormat();
+        if (text(request, "is_repeated").equals("true")) {
+            fencing.confirm(fenceOf(request));
+            return DONE;
+        }
         fencing.fenceFor(fenceOf(request), List.of(text(request, "site").split(",", -1)));
         return DONE;
     }

@@ -30,7 +30,8 @@ record SiteSwitchover(SiteNode node) {
         }
         var site = SiteNode.addresses(node.gateway.membership());
         var fence = node.gateway.fence().stored();
-        if (fence.id() == 0) {
+        boolean isRepeated = fence.id() != 0;
+        if (!isRepeated) {
             catchUp();
             fence = WriteFence.Value.to(site.getFirst());
         } else if (!site.contains(fence.target())) {
@@ -40,11 +41,11 @@ record SiteSwitchover(SiteNode node) {
         var leader = primaryLeader();
         Probe best;
         try {
-            best = reach(fence, leader, promotion);
+            best = reach(fence, isRepeated, leader, promotion);
         } catch (LogOperationException e) {
             throw SiteNode.refusal(e.getMessage() + ". " + undo(fence));
         }
-        var report = new HashMap<>(promotion.commit(best));
+        var report = new HashMap<>(promotion.commit(best, true));
         report.put("old_primary", leader);
         return report;
     }
@@ -73,10 +74,12 @@ record SiteSwitchover(SiteNode node) {
     }
 
     /// Fences the primary, and returns the standby's most advanced node once that has the fence.
-    private Probe reach(WriteFence.Value fence, String leader, Promotion promotion)
+    private Probe reach(
+            WriteFence.Value fence, boolean isRepeated, String leader, Promotion promotion)
             throws LogOperationException, IOException, InterruptedException {
         var request = new HashMap<>(arguments(fence));
         request.put("site", String.join(",", SiteNode.addresses(node.gateway.membership())));
+        request.put("is_repeated", Boolean.toString(isRepeated));
         var _ = node.call(leader, "Fence", request, TIMEOUT);
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!node.gateway.fence().stored().equals(fence)) {

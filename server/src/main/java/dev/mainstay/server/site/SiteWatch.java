@@ -58,10 +58,12 @@ public final class SiteWatch {
     /// Returns whether a node's answer shows that its site has taken over from a history.
     static boolean supersedes(Probe other, Timelines own) {
         var following = other.following();
+        var theirs = other.state().timelines();
+        boolean isLater =
+                theirs.isNewerThan(own)
+                        || (!other.isStandby() && other.state().isLive() && theirs.outranks(own));
         // A site that is giving up its own history for this one's proves nothing.
-        return other.state().timelines().number() > own.number()
-                && other.fence() == 0
-                && (following == null || !following.isReplaceable());
+        return isLater && other.fence() == 0 && (following == null || !following.isReplaceable());
     }
 
     /// Asks the standbys once before the node's ports open, so that an old primary that returns

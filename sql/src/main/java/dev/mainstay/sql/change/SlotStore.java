@@ -49,6 +49,7 @@ public final class SlotStore {
                         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                         "cannot copy a replication slot that doesn't reserve WAL");
             }
+            var _ = slot.checkForks(view, 0);
             return add(transaction, view, used(copy, slot.revision(), slot.lsn()), most);
         });
     }
@@ -82,6 +83,7 @@ public final class SlotStore {
         return change((transaction, view) -> {
             var slot = StoredSlot.find(view, name).settled(view);
             checkCanAdvance(slot, view, lsn);
+            var _ = slot.checkForks(view, lsn);
             return move(transaction, view, slot, lsn, false);
         });
     }

@@ -6,6 +6,7 @@ import dev.mainstay.sql.service.ReplicationSlots;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
@@ -113,6 +114,36 @@ public record StoredSlot(
     /// Whether everything committed after the slot's position is still retained.
     public boolean isKept(ReadView view) {
         return revision != 0 && revision >= view.historyFloor();
+    }
+
+    /// Throws if the consumer may have read commits that a [fork][Forks] has dropped. A slot that
+    /// was stored after the fork has passed this check before.
+    ///
+    /// @param position up to where the consumer has read; 0 if it does not say
+    /// @return whether the slot is older than a fork, and must be stored before it is read
+    public boolean checkForks(ReadView view, long position) {
+        var record = Objects.requireNonNull(view.record(key()));
+        var fork = Forks.firstAfter(view, VersionRecords.modRevision(record));
+        if (fork.isEmpty() || definition.plugin() == null) {
+            return false;
+        }
+        if (position != 0 && Long.compareUnsigned(position, fork.getAsLong()) <= 0) {
+            return true;
+        }
+        throw new SqlException(
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "the consumer of replication slot \"%s\" may have read commits that were lost"
+                                .formatted(name()))
+                .withDetail(
+                        "A restore or a promotion has dropped the commits after %s, and the consumer %s."
+                                .formatted(
+                                        HistoryReader.shown(fork.getAsLong()),
+                                        position == 0
+                                                ? "names no position"
+                                                : "is at " + HistoryReader.shown(position)))
+                .withHint(
+                        "Drop the slot, and copy the tables again. If the consumer has read none of those commits: SELECT pg_replication_slot_advance('%s', '%s')"
+                                .formatted(name(), HistoryReader.shown(lsn)));
     }
 
     StoredSlot givenUp() {

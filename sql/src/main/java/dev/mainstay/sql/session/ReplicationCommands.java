@@ -226,6 +226,7 @@ final class ReplicationCommands {
         context.client.complete(
                 context.slots.decoding(
                         name,
+                        command.lsn(),
                         context.client::encode,
                         lost,
                         (slot, source) -> {

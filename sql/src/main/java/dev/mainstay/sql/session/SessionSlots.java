@@ -312,8 +312,11 @@ final class SessionSlots implements ReplicationSlots {
     }
 
     /// Makes a logical slot active, and passes it to `reader` with the source for its decoder.
+    ///
+    /// @param position up to where the consumer has read; 0 if it does not say
     <T> T decoding(
             String name,
+            long position,
             Function<String, byte[]> encoder,
             Supplier<SqlException> lost,
             BiFunction<StoredSlot, LogicalDecoder.Source, T> reader) {
@@ -322,6 +325,7 @@ final class SessionSlots implements ReplicationSlots {
                 false,
                 () -> {
                     StoredSlot slot;
+                    boolean isInherited;
                     // After the strict read, this node has all that the slot's last reader has
                     // seen.
                     try (var view = transactions().store().open(Recency.STRICT)) {
@@ -335,6 +339,10 @@ final class SessionSlots implements ReplicationSlots {
                         if (!slot.isKept(view)) {
                             throw lost.get();
                         }
+                        isInherited = slot.checkForks(view, position);
+                    }
+                    if (isInherited) {
+                        store().confirm(name, slot.lsn(), slot.isStreamed());
                     }
                     return reader.apply(
                             slot,
@@ -361,6 +369,7 @@ final class SessionSlots implements ReplicationSlots {
                                                 + " been invalidated.");
         return decoding(
                 request.slot(),
+                0,
                 text -> text.getBytes(StandardCharsets.UTF_8),
                 lost,
                 (slot, source) -> SlotChanges.read(source, slot, request));

@@ -99,8 +99,26 @@ public record RecoveryPlan(
                     case NEWEST -> RecoveryTarget.ofIndex(windows.getLast().newest().index());
                     case NAME -> resolve(timeline, asked.name(), progress);
                 };
-        for (var window : windows.reversed()) {
-            if (target != null && target.isIn(window)) {
+        if (target == null) {
+            return null;
+        }
+        // Without a whole base backup, the check of the plan names the file that is missing.
+        var usual = within(timeline, listing, target);
+        var whole = usual == null ? null : within(timeline, timeline.listWhole(), target);
+        if (usual != null
+                && whole != null
+                && usual.backup.at().index() > whole.backup.at().index()) {
+            progress.say(
+                    "the base backup %s is incomplete or damaged: takes an older one"
+                            .formatted(timeline.path(usual.backup.name())));
+        }
+        return whole == null ? usual : whole;
+    }
+
+    private static @Nullable RecoveryPlan within(
+            Timeline timeline, TimelineListing listing, RecoveryTarget target) {
+        for (var window : listing.windows().reversed()) {
+            if (target.isIn(window)) {
                 return within(timeline, listing, window, target);
             }
         }

@@ -16,6 +16,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
@@ -127,6 +128,27 @@ public final class Timeline {
         var backups = backups();
         return new TimelineListing(
                 segmentsAfter(-1), backups, marks, listPairs(Gap.FOLDER, Gap::new));
+    }
+
+    /// Like [#list], without the base backups that lack a file or whose manifest is damaged.
+    public TimelineListing listWhole() throws IOException {
+        var all = list();
+        var contents = contents();
+        var whole = new ArrayList<BaseBackup>();
+        for (var backup : all.backups()) {
+            try {
+                if (read(backup).files().stream()
+                        .allMatch(file -> contents.containsKey(file.hash()))) {
+                    whole.add(backup);
+                }
+            } catch (ArchiveFiles.WrongKeyException _) {
+                // The base backup may be whole for somebody who has its key.
+                whole.add(backup);
+            } catch (DamagedFileException | NoSuchFileException _) {
+                // The manifest is damaged, or has just been pruned.
+            }
+        }
+        return new TimelineListing(all.segments(), whole, all.idleMarks(), all.gaps());
     }
 
     private <T> List<T> listPairs(String folder, BiFunction<Long, Long, T> create)

@@ -55,7 +55,7 @@ public final class TimelineChoice {
     public static String describe(List<Timeline> timelines) throws IOException {
         var text = new StringBuilder();
         for (var timeline : timelines) {
-            for (var window : timeline.list().windows()) {
+            for (var window : timeline.listWhole().windows()) {
                 text.append("\n  ").append(timeline.name()).append(": ").append(window);
             }
         }

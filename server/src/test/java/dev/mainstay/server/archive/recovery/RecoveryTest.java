@@ -21,6 +21,7 @@ import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.archive.timeline.TimelineListing;
 import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.config.ArchiveAccess;
+import dev.mainstay.server.group.Timelines;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Write;
@@ -282,6 +283,40 @@ class RecoveryTest implements RecoveryProgress {
                 .hasMessageContaining("log entries 2 to 2 are missing");
         assertThatThrownBy(this::verify).hasMessageContaining("log entries 2 to 2 are missing");
         assertThat(restore(lsn(good.end().lsn()))).containsExactly(1, 2);
+    }
+
+    @Test
+    void aBaseBackup_thatLacksAFile_isNotPromised_andAnOlderOneIsTaken() throws IOException {
+        var older = timeline().contents().keySet();
+        var _ = appendAndShip(2_000);
+        backUp(timeline());
+        var _ = appendAndShip(3_000);
+        for (var hash : timeline().contents().keySet()) {
+            if (!older.contains(hash)) {
+                timeline().delete(BackupManifest.CONTENTS + "/" + hash);
+            }
+        }
+        assertThat(timeline().listWhole().windows().getFirst().backups()).hasSize(1);
+        assertThat(restore(RecoveryTarget.NEWEST)).containsExactly(1, 2, 3);
+        assertThat(said).anyMatch(line -> line.endsWith("takes an older one"));
+
+        timeline().delete(BackupManifest.CONTENTS + "/" + older.iterator().next());
+        assertThat(timeline().listWhole().windows()).isEmpty();
+        assertThatThrownBy(() -> check(RecoveryTarget.NEWEST))
+                .hasMessageContaining("it is missing");
+    }
+
+    @Test
+    void aRestore_underTheOldId_isNoHistoryThatTheOldStandbyCanContinue() throws IOException {
+        var image = folder.resolve("restored");
+        check(RecoveryTarget.NEWEST).withOwnOrigin().writeTo(image);
+        try (var restored = StateImage.openReadOnly(image)) {
+            var timelines = Timelines.of(restored);
+            var standby = Timelines.of(store());
+            assertThat(timelines.continues(standby, store().position().index())).isFalse();
+            assertThat(timelines.isNewerThan(standby)).isFalse();
+            assertThat(timelines.continues(Timelines.NONE, -1)).isTrue();
+        }
     }
 
     @Test
