@@ -262,7 +262,13 @@ final class LocalCluster {
     }
 
     int status() throws CommandFailure, BadConfig, IOException {
-        return new NodeTable(nodes()).print();
+        int exitCode = new NodeTable(participants()).print();
+        for (var node : nodes()) {
+            if (isRemoved(node)) {
+                say(node.name() + " was removed from the cluster");
+            }
+        }
+        return exitCode;
     }
 
     int stop() throws CommandFailure, BadConfig, IOException, InterruptedException {
