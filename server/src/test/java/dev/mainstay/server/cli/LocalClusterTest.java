@@ -153,6 +153,7 @@ class LocalClusterTest {
 
         assertThat(cluster.node(2).isRunning()).isFalse();
         assertThat(cluster.node(0).isRunning()).isTrue();
+        Await.until(() -> cluster.status() == 0);
     }
 
     @Test
