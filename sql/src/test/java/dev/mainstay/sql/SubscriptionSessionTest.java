@@ -41,23 +41,24 @@ class SubscriptionSessionTest {
                             new RemoteRelation.Column("k", Oids.INT4, true),
                             new RemoteRelation.Column("v", Oids.INT4, false)));
 
+    private final List<Publishers.TableName> published = new ArrayList<>(List.of(NAME));
     private final MemoryReplica replica = new MemoryReplica();
     private final TransactionManager transactions = replica.newDatabase();
     private final Sessions sessions =
             new Sessions(
                     transactions,
                     new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster(), new OneTablePublisher()),
+                    new SqlEngine(transactions, new OneNodeCluster(), new FakePublisher()),
                     0,
                     10);
     private final TextClient client = new TextClient();
     private final Session user = sessions.open(new Login("postgres", true, "postgres"), client);
     private final List<SubscriptionSession> workers = new ArrayList<>();
 
-    private static final class OneTablePublisher implements Publishers {
+    private final class FakePublisher implements Publishers {
         @Override
         public Published describe(Subscription subscription) {
-            return new Published(List.of(NAME), List.of());
+            return new Published(published, List.of());
         }
 
         @Override
@@ -138,6 +139,31 @@ class SubscriptionSessionTest {
         startWorker().checkPublisher("8");
 
         assertFails("55000", () -> startWorker().checkPublisher("7"));
+    }
+
+    @Test
+    void aTruncate_isNotRefusedForAReferencingTableThatWasCopiedAfterIt() {
+        ask("create table child (k int references t)");
+        var child = new Publishers.TableName("public", "child");
+        var both = List.of(REMOTE, new RemoteRelation("public", "child", false, List.of()));
+        assertFails("0A000", () -> startWorker().truncate(both, false, COPY_LSN));
+
+        published.add(child);
+        ask("alter subscription s refresh publication");
+        var worker = startWorker();
+        var rows = new ByteArrayInputStream("2\n".getBytes(StandardCharsets.UTF_8));
+        worker.copy(
+                worker.tablesToCopy().keySet().iterator().next(),
+                child,
+                List.of("k"),
+                rows::read,
+                COPY_LSN + 9);
+        worker.truncate(both, false, COPY_LSN);
+        insert(worker, COPY_LSN, "2", "2");
+        worker.commit(COPY_LSN + 9);
+
+        assertThat(rows()).isEqualTo("2=2");
+        assertThat(ask("table child")).isEqualTo("2");
     }
 
     @Test

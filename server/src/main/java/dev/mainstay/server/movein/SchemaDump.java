@@ -133,7 +133,12 @@ final class SchemaDump {
         var name = (schema.equals("-") ? "" : schema + ".") + header.group("name");
         // pg_dump writes this default once, ahead of the first table's comment.
         var own = sql.replaceFirst("\\sSET default_table_access_method = heap;\\s*$", "").strip();
-        return new SchemaStep(header.group("kind"), name, own, false);
+        var kind = header.group("kind");
+        if (kind.equals("INDEX") || kind.equals("CONSTRAINT")) {
+            // The target refuses the mark that CLUSTER leaves, and would refuse the index with it.
+            own = own.replaceFirst("\\n+ALTER TABLE .* CLUSTER ON .*;", "");
+        }
+        return new SchemaStep(kind, name, own, false);
     }
 
     /// Returns a digest that changes with any change of the schema.

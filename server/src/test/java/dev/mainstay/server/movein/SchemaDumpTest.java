@@ -8,6 +8,18 @@ class SchemaDumpTest {
     private static final String HEADER = "-- Name: x; Type: TABLE; Schema: s; Owner: o";
 
     @Test
+    void anIndex_losesTheMarkOfCluster() {
+        var index = "CREATE UNIQUE INDEX i ON s.t (a);";
+        var identity = "\n\nALTER TABLE ONLY s.t REPLICA IDENTITY USING INDEX i;";
+        var header = "-- Name: i; Type: INDEX; Schema: s; Owner: o\n";
+
+        assertThat(
+                        SchemaDump.split(
+                                header + index + "\n\nALTER TABLE s.t CLUSTER ON i;" + identity))
+                .containsExactly(new SchemaStep("INDEX", "s.i", index + identity, false));
+    }
+
+    @Test
     void aScript_isCutAtItsObjects_butNeverInsideQuotedText() {
         var function = "CREATE FUNCTION s.f$1$() AS $_$ it's $$\n" + HEADER + "\n$_$;";
         var comment = "COMMENT ON TABLE \"it's\" IS 'a''b\n" + HEADER + "\n\\c other';";

@@ -84,8 +84,14 @@ public sealed interface TableStmt extends Statement {
     ///
     /// @param isEmpty true if the tables are known to have no rows, so that readers need not be
     ///   locked out
+    /// @param skipped the tables that a publisher has truncated together with `relations`, and
+    ///   whose initial copies already reflect that. Their foreign keys are no obstacle
     record TruncateStmt(
-            List<RangeVar> relations, boolean restartSeqs, DropBehavior behavior, boolean isEmpty)
+            List<RangeVar> relations,
+            boolean restartSeqs,
+            DropBehavior behavior,
+            boolean isEmpty,
+            List<RangeVar> skipped)
             implements TableStmt {}
 
     record RefreshMatViewStmt(boolean concurrent, boolean skipData, RangeVar relation)

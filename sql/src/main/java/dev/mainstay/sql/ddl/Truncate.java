@@ -10,6 +10,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ final class Truncate {
         if (statement.behavior() == DropBehavior.CASCADE) {
             addReferencing();
         } else if (!statement.isEmpty()) {
-            checkReferences();
+            checkReferences(statement);
         }
         for (var table : tables.values()) {
             AccessControl.checkAny(ddl.view(), ddl.owner(), table, "D");
@@ -93,10 +94,12 @@ final class Truncate {
         }
     }
 
-    private void checkReferences() {
+    private void checkReferences(TruncateStmt statement) {
+        var emptied = new HashSet<>(tables.keySet());
+        statement.skipped().forEach(name -> emptied.add(ddl.get(name).relation().oid()));
         for (var table : tables.values()) {
             for (var referencing : ddl.view().referencing(table.oid())) {
-                if (!tables.containsKey(referencing.oid())) {
+                if (!emptied.contains(referencing.oid())) {
                     throw new SqlException(
                                     SqlState.FEATURE_NOT_SUPPORTED,
                                     "cannot truncate a table referenced in a foreign key"

@@ -198,7 +198,7 @@ final class MaintenanceParser {
         if (isRestart || t.accept(CONTINUE)) {
             t.expect(IDENTITY);
         }
-        return new TruncateStmt(tables, isRestart, NameParser.behavior(t), false);
+        return new TruncateStmt(tables, isRestart, NameParser.behavior(t), false, List.of());
     }
 
     static RefreshMatViewStmt refresh(Tokens t) {

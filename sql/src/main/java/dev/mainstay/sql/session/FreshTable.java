@@ -44,7 +44,8 @@ final class FreshTable {
         if (!isEmpty(rows)) {
             return table;
         }
-        var truncate = new TruncateStmt(List.of(name), false, DropBehavior.RESTRICT, true);
+        var truncate =
+                new TruncateStmt(List.of(name), false, DropBehavior.RESTRICT, true, List.of());
         context.engine().executeDdl(source(new RawStmt(truncate, 0, 0)), context.work());
         context.beginStatement(true);
         return context.engine().relation(name, context.work());

@@ -55,17 +55,21 @@ final class SubscriptionChanges {
 
     void truncate(List<RemoteRelation> remotes, boolean restartsIdentity, long finalLsn) {
         var names = new ArrayList<TableRef.RangeVar>();
+        var skipped = new ArrayList<TableRef.RangeVar>();
         for (var remote : remotes) {
+            var name =
+                    new TableRef.RangeVar(
+                            null,
+                            remote.schema(),
+                            remote.name(),
+                            false,
+                            Persistence.PERMANENT,
+                            null,
+                            -1);
             if (target(remote, finalLsn) != null) {
-                names.add(
-                        new TableRef.RangeVar(
-                                null,
-                                remote.schema(),
-                                remote.name(),
-                                false,
-                                Persistence.PERMANENT,
-                                null,
-                                -1));
+                names.add(name);
+            } else if (copyLsns.containsKey(lock(remote.schema(), remote.name()).oid())) {
+                skipped.add(name);
             }
         }
         if (!names.isEmpty()) {
@@ -77,7 +81,7 @@ final class SubscriptionChanges {
             // As in PostgreSQL, CASCADE is not passed on: it would empty tables of our own.
             var truncate =
                     new TableStmt.TruncateStmt(
-                            names, restartsIdentity, DropBehavior.RESTRICT, false);
+                            names, restartsIdentity, DropBehavior.RESTRICT, false, skipped);
             context.engine()
                     .executeDdl(
                             new StatementSource("", new RawStmt(truncate, 0, 0)), context.work());
