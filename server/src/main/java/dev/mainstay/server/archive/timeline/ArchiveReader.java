@@ -115,10 +115,29 @@ public final class ArchiveReader implements EntrySource, AutoCloseable {
         } else if (listed.isEmpty()) {
             // An archive that is not mounted must not look like an idle cluster.
             timeline.checkAccess();
+            requireNoSuccessor();
         } else if (timeline.backups().stream().anyMatch(backup -> backup.at().index() > after)) {
             throw new EntriesGoneException(after + 1, listed.getFirst().first());
         }
         return open;
+    }
+
+    /// Throws if the cluster has left this timeline for a later one, as it does after a promotion,
+    /// or when archiving is turned off and on. That must not look like an idle cluster either.
+    private void requireNoSuccessor() throws IOException {
+        for (var other : Timeline.all(timeline.files())) {
+            boolean isLater =
+                    other.clusterId() == clusterId() && other.name().compareTo(timeline()) > 0;
+            var theirs = isLater ? other.backups() : List.<BaseBackup>of();
+            if (!theirs.isEmpty()
+                    && timeline.list().windows().stream()
+                            .allMatch(own ->
+                                    own.newest().micros() < theirs.getFirst().at().micros())) {
+                throw new IOException(
+                        "the cluster now archives into another timeline. To go on: mainstay site follow %s#%s"
+                                .formatted(timeline.files().url(), other.name()));
+            }
+        }
     }
 
     private @Nullable LogSegment findAfter(long after) {

@@ -320,6 +320,23 @@ class RecoveryTest implements RecoveryProgress {
     }
 
     @Test
+    void aReader_failsAtTheEndOfATimeline_thatItsClusterHasLeft() throws IOException {
+        var _ = appendAndShip(2_000);
+        try (var reader = ArchiveReader.open(url(), ArchiveAccess.DEFAULT, null)) {
+            append(3_000, commit());
+            var later = Timeline.create(files(), CLUSTER, false);
+            backUp(later);
+            assertThat(reader.readAfter(new LogIndex(0), 1)).containsExactly(log.get(1));
+            assertThatThrownBy(() -> reader.readAfter(new LogIndex(1), 1))
+                    .hasMessageEndingWith(later.name());
+
+            // The later timeline is that of a promoted standby, and the primary is alive.
+            timeline().touch(new TimelineListing.IdleMark(1, 4_000).name());
+            assertThat(reader.readAfter(new LogIndex(1), 1)).isEmpty();
+        }
+    }
+
+    @Test
     void aRecordedGap_makesTwoWindows_andSendsAReaderToTheNewerBaseBackup() throws IOException {
         append(2_000, commit());
         timeline().touch(new TimelineListing.Gap(1, 1).name());
