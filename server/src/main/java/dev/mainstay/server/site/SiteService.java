@@ -255,11 +255,15 @@ public final class SiteService {
                         .orElseThrow(() ->
                                 SiteNode.refusal(
                                         "no node of this database answers at "
-                                                + String.join(",", sources)));
+                                                + String.join(",", sources)
+                                                + ". Name a gRPC port, such as 7401"));
         if (primary.isStandby()
                 || primary.fence() != 0
                 || gateway.membership().find(primary.state().id()).isPresent()) {
-            throw SiteNode.refusal(String.join(",", sources) + " is no primary of another site");
+            throw SiteNode.refusal(
+                    String.join(",", sources)
+                            + " is no primary of another site. Run the command at the site that is"
+                            + " to become the standby");
         }
         var theirs = primary.state().timelines();
         boolean isSafe =
