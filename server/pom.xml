@@ -57,6 +57,8 @@
     <dependency><groupId>dev.mainstay</groupId><artifactId>sql</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
+    <!-- The compiler reads the annotations in the driver's classes. -->
+    <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>
