@@ -187,8 +187,13 @@ public final class MoveIn implements AutoCloseable {
         if (!hasDatabase()) {
             tryInScratchDatabase(findings);
         } else if (target.isTrue("SELECT count(*) > 0 " + SourceTable.FROM_RELATIONS)) {
-            findings.error(
-                    target.address().toString(), "has tables: drop it, or name another with --to");
+            // After a finished move these tables are the application's only current data.
+            var advice =
+                    WritePause.isReadOnly(source)
+                            ? "has tables, and may be in use since an earlier move: name another"
+                                    + " with --to"
+                            : "has tables: drop it if nothing uses it, or name another with --to";
+            findings.error(target.address().toString(), advice);
             tryInScratchDatabase(findings);
         } else {
             load(target, SchemaDump.read(source), findings);
