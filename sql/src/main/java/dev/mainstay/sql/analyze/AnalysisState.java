@@ -106,6 +106,11 @@ final class AnalysisState {
 
     private static final List<Integer> STORED_PATH = List.of(11);
 
+    @SuppressWarnings("ReferenceEquality") // A session's path may have the same schemas.
+    boolean isStoredText() {
+        return searchPath == STORED_PATH;
+    }
+
     int resolve(TypeName name) {
         return TypeResolver.resolve(name, catalog, searchPath).type();
     }

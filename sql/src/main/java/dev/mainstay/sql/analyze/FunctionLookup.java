@@ -3,7 +3,6 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.analyze.CoercionPath.Context;
 import dev.mainstay.sql.analyze.CoercionPath.Method;
 import dev.mainstay.sql.ast.Expression.FuncCall;
-import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.TypeCategory;
@@ -139,7 +138,7 @@ final class FunctionLookup {
         analysis.reportSchema(schema);
         var found = new ArrayList<OverloadCandidate>();
         for (var procedure : ProcedureCatalog.named(analysis.catalog, qualified.name())) {
-            int home = Extensions.namespace(procedure, analysis.catalog);
+            int home = procedure.namespace();
             int position =
                     namespace == 0 ? analysis.searchPath.indexOf(home) : namespace == home ? 0 : -1;
             if (position >= 0 && (namespace != 0 || !analysis.isTemporary(home))) {

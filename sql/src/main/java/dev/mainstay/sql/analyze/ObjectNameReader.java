@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.type.Oids;
@@ -14,8 +15,6 @@ import java.util.Locale;
 
 /// Parses the text of a reg* value, such as `'users'::regclass`, and looks up the object's oid.
 final class ObjectNameReader {
-
-    private static final int PG_CATALOG = 11;
 
     private final CatalogView catalog;
     private final List<Integer> searchPath;
@@ -140,18 +139,19 @@ final class ObjectNameReader {
                 SqlState.UNDEFINED_FUNCTION, "function \"" + text + "\" does not exist");
     }
 
-    /// Returns an operator's name without its schema; empty unless the schema is `pg_catalog`.
-    private String operatorName(String text) {
+    /// Returns the operators that a name, with or without a schema, may mean.
+    private List<BuiltInOperators.Operator> operators(String text) {
         int dot = text.lastIndexOf('.');
-        if (dot < 0) {
-            return text.strip();
-        }
-        int namespace = QualifiedName.namespace(only(text.substring(0, dot)), catalog, 0);
-        return namespace == PG_CATALOG ? text.substring(dot + 1).strip() : "";
+        var path =
+                dot < 0
+                        ? searchPath
+                        : List.of(
+                                QualifiedName.namespace(only(text.substring(0, dot)), catalog, 0));
+        return OperatorCatalog.visible(catalog, text.substring(dot + 1).strip(), path);
     }
 
     private int operator(String text) {
-        var found = BuiltInOperators.named(operatorName(text));
+        var found = operators(text);
         if (found.isEmpty()) {
             throw missingOperator(text);
         }
@@ -168,7 +168,7 @@ final class ObjectNameReader {
 
     private int operatorWithTypes(String text) {
         var signature = Signature.split(text);
-        var name = operatorName(signature.name());
+        var named = operators(signature.name());
         var types = signature.types();
         if (types.size() == 1) {
             throw new SqlException(SqlState.UNDEFINED_PARAMETER, "missing argument")
@@ -179,7 +179,7 @@ final class ObjectNameReader {
                     .withHint("Provide two argument types for operator.");
         }
         int left = types.getFirst().equalsIgnoreCase("none") ? 0 : type(types.getFirst());
-        var operator = BuiltInOperators.exact(name, left, type(types.get(1)));
+        var operator = OperatorCatalog.exact(named, left, type(types.get(1)));
         if (operator == null) {
             throw missingOperator(text);
         }

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.BuiltInOperators.Operator;
+import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.kind.OperatorKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
@@ -16,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// Resolves an operator by its name and operand types, and builds the call. PostgreSQL:
 /// `parse_oper.c`.
 final class OperatorLookup {
-
-    private static final int PG_CATALOG = 11;
 
     private final AnalysisState analysis;
     private final TypeCatalog types;
@@ -121,26 +120,17 @@ final class OperatorLookup {
         boolean wasUnknown = left == Oids.UNKNOWN || right == Oids.UNKNOWN;
         int first = left == Oids.UNKNOWN ? right : left;
         int second = right == Oids.UNKNOWN ? left : right;
-        var found = of(operators, first, second);
+        var found = OperatorCatalog.exact(operators, first, second);
         if (found == null && wasUnknown && first != Oids.UNKNOWN) {
             int base = types.base(first);
-            return base == first ? null : of(operators, base, base);
+            return base == first ? null : OperatorCatalog.exact(operators, base, base);
         }
         return found;
     }
 
-    private static @Nullable Operator of(List<Operator> operators, int left, int right) {
-        for (var operator : operators) {
-            if (operator.left() == left && operator.right() == right) {
-                return operator;
-            }
-        }
-        return null;
-    }
-
     private Operator prefix(List<String> name, int right, int location) {
         var candidates = named(name, location);
-        var found = of(candidates, 0, right);
+        var found = OperatorCatalog.exact(candidates, 0, right);
         if (found != null) {
             return found;
         }
@@ -162,7 +152,7 @@ final class OperatorLookup {
         int count = arguments.length;
         var callable = OverloadResolution.callable(analysis, arguments, count, candidates);
         if (callable.size() == 1) {
-            return BuiltInOperators.get(callable.getFirst().oid());
+            return OperatorCatalog.get(analysis.catalog, callable.getFirst().oid());
         }
         if (callable.isEmpty()) {
             throw new SqlException(
@@ -186,19 +176,26 @@ final class OperatorLookup {
                                     + " explicit type casts.")
                     .at(location);
         }
-        return BuiltInOperators.get(best.oid());
+        return OperatorCatalog.get(analysis.catalog, best.oid());
     }
 
-    /// Returns the operators with this name. All are built in, so only `pg_catalog` has any.
+    /// Returns the operators that this name may mean.
     private List<Operator> named(List<String> name, int location) {
-        if (name.size() > 1) {
-            var qualified = QualifiedName.of(name, analysis.catalog);
-            var schema = qualified.schema();
-            if (schema != null
-                    && QualifiedName.namespace(schema, analysis.catalog, location) != PG_CATALOG) {
-                return List.of();
-            }
+        var catalog = analysis.catalog;
+        var schema = name.size() > 1 ? QualifiedName.of(name, catalog).schema() : null;
+        if (schema != null) {
+            int namespace = QualifiedName.namespace(schema, catalog, location);
+            analysis.reportSchema(schema);
+            return OperatorCatalog.visible(catalog, name.getLast(), List.of(namespace));
         }
-        return BuiltInOperators.named(name.getLast());
+        if (analysis.isStoredText()) {
+            // IS DISTINCT FROM, NULLIF, CASE and USING have no place for the schema of `citext`'s
+            // `=`.
+            return OperatorCatalog.named(catalog, name.getLast()).stream()
+                    .filter(operator -> BuiltInOperators.of(operator.oid()) != null)
+                    .toList();
+        }
+        return OperatorCatalog.visible(
+                catalog, name.getLast(), OperatorCatalog.searchPath(catalog, analysis.searchPath));
     }
 }

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.TypeCategory;
@@ -148,20 +148,20 @@ public final class RegTypeNames implements ObjectNames {
     }
 
     private @Nullable String operator(int oid, boolean isNameOnly) {
-        var operator = BuiltInOperators.of(oid);
+        var operator = OperatorCatalog.of(catalog, oid);
         if (operator == null) {
             return null;
         }
-        if (isNameOnly) {
-            return BuiltInOperators.named(operator.name()).size() == 1
-                    ? operator.name()
-                    : "pg_catalog." + operator.name();
-        }
-        return operator.name()
-                + "("
-                + (operator.left() == 0 ? "NONE" : type(operator.left()))
-                + ","
-                + type(operator.right())
-                + ")";
+        var visible = OperatorCatalog.visible(catalog, operator.name(), searchPath);
+        boolean isPlain = visible.contains(operator) && (!isNameOnly || visible.size() == 1);
+        var name = (isPlain ? "" : prefix(operator.namespace())) + operator.name();
+        return isNameOnly
+                ? name
+                : name
+                        + "("
+                        + (operator.left() == 0 ? "NONE" : type(operator.left()))
+                        + ","
+                        + type(operator.right())
+                        + ")";
     }
 }

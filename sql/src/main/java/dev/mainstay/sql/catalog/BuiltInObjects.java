@@ -44,6 +44,10 @@ public final class BuiltInObjects {
     public static final int CLASS_DATABASE = 1262;
     public static final int CLASS_PROCEDURE = 1255;
     public static final int CLASS_EXTENSION = 3079;
+    public static final int CLASS_OPERATOR = 2617;
+    public static final int CLASS_CAST = 2605;
+    public static final int CLASS_OPERATOR_CLASS = 2616;
+    public static final int CLASS_OPERATOR_FAMILY = 2753;
     public static final int CLASS_SUBSCRIPTION = 6100;
     public static final int CLASS_PUBLICATION = 6104;
     public static final int CLASS_PUBLICATION_TABLE = 6106;

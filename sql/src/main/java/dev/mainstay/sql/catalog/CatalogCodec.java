@@ -77,7 +77,10 @@ public final class CatalogCodec {
                                                             index.expressions(),
                                                             CatalogCodec::statistics));
             case Extension e ->
-                    to.number(Extension.toStored(e.oid()))
+                    to.uses(
+                                    Feature.EXTENSION_OBJECTS,
+                                    e.oid() > BuiltInObjects.STATEMENT_STATISTICS)
+                            .number(Extension.toStored(e.oid()))
                             .text(e.name())
                             .number(e.namespace())
                             .number(e.owner())

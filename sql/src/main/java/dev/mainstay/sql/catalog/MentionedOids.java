@@ -64,6 +64,10 @@ final class MentionedOids {
             }
         }
         relation.indexes().forEach(index -> add(index.oid()));
+        relation.indexes().stream()
+                .flatMap(index -> index.parts().stream())
+                .filter(part -> ExtensionMembers.find(part.operatorClass()) != null)
+                .forEach(part -> add(part.operatorClass()));
         for (var constraint : relation.constraints()) {
             var key = constraint.foreign();
             add(constraint.oid(), constraint.index(), key == null ? 0 : key.table());

@@ -6,6 +6,7 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Computes the keys that reserve an object's names: see [CatalogKeys#name].
@@ -29,7 +30,11 @@ final class NameKeys {
                     Set.of(CatalogKeys.name(CatalogPrefix.SUBSCRIPTION, s.database(), s.name()));
             case PublicationMember _ -> Set.of();
             case Comment _, Grants _, DefaultGrants _, RoleMembership _, RoleSettings _ -> Set.of();
-            case TableStatistics _, Extension _ -> Set.of();
+            case TableStatistics _ -> Set.of();
+            case Extension e ->
+                    ExtensionMembers.types(e.oid()).stream()
+                            .map(t -> CatalogKeys.name(CatalogPrefix.TYPE, e.namespace(), t.name()))
+                            .collect(Collectors.toSet());
         };
     }
 

@@ -62,6 +62,12 @@ final class UserTypes {
 
     /// Adds the types of an object, or removes them.
     void index(CatalogObject object, boolean isAdded) {
+        if (object instanceof Extension extension) {
+            for (var type : ExtensionMembers.types(extension.oid())) {
+                var name = new Name(extension.namespace(), type.name());
+                index(new Named(name, type.oid(), type.array(), extension), isAdded);
+            }
+        }
         var named =
                 switch (object) {
                     case UserType t ->
@@ -74,9 +80,12 @@ final class UserTypes {
                                     r);
                     default -> null;
                 };
-        if (named == null) {
-            return;
+        if (named != null) {
+            index(named, isAdded);
         }
+    }
+
+    private void index(Named named, boolean isAdded) {
         var value = isAdded ? named : null;
         byOid = byOid.with(named.oid, value);
         if (named.array != 0) {
@@ -151,7 +160,7 @@ final class UserTypes {
         if (type == null) {
             var named = byOid.get(oid);
             if (named == null) {
-                return Types.of(oid);
+                return null;
             }
             type = make(oid, source(oid, named));
             made.put(oid, type);
@@ -204,6 +213,7 @@ final class UserTypes {
             case UserType type when type.kind() == TypeKind.ENUM -> enumeration(type);
             case UserType type -> domain(type);
             case Relation relation -> composite(relation);
+            case Extension _ -> Types.get(oid).renamed(source.name.namespace(), source.name.name());
             default -> throw new IllegalStateException("no type: " + source.object);
         };
     }

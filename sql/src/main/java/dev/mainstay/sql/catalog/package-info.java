@@ -6,7 +6,8 @@
 /// Start at [CatalogView] for reading, [CatalogEditor] for writing, and [Relation].
 ///
 /// - Descriptors: [CatalogObject], [Relation], [StoredSql], [Routine], [UserType], [Extension],
-///   [PgDatabase], [Comment], [TableStatistics], [ObjectAddress], [DerivedOids].
+///   [ExtensionMembers], [PgDatabase], [Comment], [TableStatistics], [ObjectAddress],
+///   [DerivedOids].
 /// - Logical replication: [Publication], [PublicationMember], [PublicationCodec], [Subscription],
 ///   [SubscriptionCodec], [PublishedTable], [ReplicaIdentity].
 /// - Roles and privileges: [Grants], [DefaultGrants], [RoleMembership], [RoleSettings],

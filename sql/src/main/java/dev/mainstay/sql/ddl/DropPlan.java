@@ -45,11 +45,13 @@ final class DropPlan {
                 node.object(), oid -> ObjectDependencies.around(oid, catalog));
     }
 
-    /// Returns the dependency by which an object is an internal part of another, or null.
+    /// Returns the dependency by which an object is part of another or of an extension, or null.
     private @Nullable Edge owner(ObjectAddress node) {
         return edges(node).stream()
                 .filter(edge ->
-                        edge.type() == DependencyType.INTERNAL && edge.dependent().equals(node))
+                        (edge.type() == DependencyType.INTERNAL
+                                        || edge.type() == DependencyType.EXTENSION)
+                                && edge.dependent().equals(node))
                 .findFirst()
                 .orElse(null);
     }

@@ -4,12 +4,14 @@ import dev.mainstay.sql.ast.ObjectStmt.CreateExtensionStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Extensions;
 import org.jspecify.annotations.Nullable;
 
-/// CREATE EXTENSION, which makes an extension's built-in functions available.
+/// CREATE EXTENSION, which makes an extension's built-in objects available, and ALTER EXTENSION.
 final class ExtensionDdl {
 
     private final DdlStatement ddl;
@@ -35,19 +37,63 @@ final class ExtensionDdl {
                             "extension \"" + name + "\" is not available")
                     .withHint("pg_available_extensions lists those that are.");
         }
-        ddl.permissions()
-                .checkCreateExtension(name, available.oid() != BuiltInObjects.STATEMENT_STATISTICS);
+        ddl.permissions().checkCreateExtension(name, available.isTrusted());
         String schema = null;
         for (var option : statement.options()) {
             if (option.defname().equals("schema")) {
                 schema = option.text();
+            } else if (option.defname().equals("version")
+                    && !available.version().equals(option.text())) {
+                throw new SqlException(
+                        SqlState.INVALID_PARAMETER_VALUE,
+                        "extension \"%s\" has no installation script nor update path for version \"%s\""
+                                .formatted(name, option.text()));
             }
         }
         int namespace = ddl.creationNamespace(schema);
+        checkNamesAreFree(available.oid(), namespace);
         ddl.put(new Extension(available.oid(), name, namespace, ddl.owner(), available.version()));
         ddl.put(
                 new Comment(
                         BuiltInObjects.CLASS_EXTENSION, available.oid(), 0, available.comment()));
+    }
+
+    /// ALTER EXTENSION … SET SCHEMA.
+    void move(String name, int namespace) {
+        var old = get(name);
+        ddl.permissions().checkOwner(old);
+        ddl.permissions().checkCreate(namespace);
+        if (old.namespace() == namespace) {
+            return;
+        }
+        if (Extensions.PREINSTALLED.contains(old)) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "extension \"" + name + "\" does not support SET SCHEMA");
+        }
+        checkNamesAreFree(old.oid(), namespace);
+        var texts = StoredSqlRewrite.ofUsers(ddl, old.oid());
+        ddl.put(new Extension(old.oid(), name, namespace, old.owner(), old.version()));
+        texts.finish();
+    }
+
+    private void checkNamesAreFree(int extension, int namespace) {
+        ExtensionMembers.types(extension)
+                .forEach(type -> new TypeDdl(ddl).checkFree(namespace, type.name()));
+        for (var member : ExtensionMembers.of(extension)) {
+            if (member.catalog() == BuiltInObjects.CLASS_PROCEDURE) {
+                var function = BuiltInProcedures.get(member.oid());
+                if (ddl.view().routines(function.name()).stream()
+                        .anyMatch(own ->
+                                own.namespace() == namespace
+                                        && own.inputTypes().equals(function.argumentTypes()))) {
+                    throw new SqlException(
+                            SqlState.DUPLICATE_FUNCTION,
+                            "function \"%s\" already exists with same argument types"
+                                    .formatted(function.name()));
+                }
+            }
+        }
     }
 
     @Nullable Extension find(String name) {

@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.PgDatabase;
@@ -21,11 +22,9 @@ import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.kind.DependencyType;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.system.ObjectDependencies;
-import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -208,12 +207,8 @@ final class ObjectReferences {
         if (kind == BuiltInObjects.CLASS_DATABASE) {
             return catalog.database(oid);
         }
-        if (kind == BuiltInObjects.CLASS_PROCEDURE && Extensions.of(oid) != null) {
-            return catalog.objects(CatalogPrefix.EXTENSION).stream()
-                    .filter(o ->
-                            o instanceof Extension e && Extensions.functions(e.oid()).contains(oid))
-                    .findFirst()
-                    .orElse(null);
+        if (ExtensionMembers.find(oid) != null) {
+            return ExtensionMembers.owner(oid, catalog);
         }
         if (!isUsers(oid)) {
             return null;

@@ -3,8 +3,9 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.ExtensionMembers;
+import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation.Reference;
-import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
@@ -69,9 +70,31 @@ final class QueryReferences {
         levels.pop();
     }
 
-    /// Returns whether a function can be dropped: it is user-defined or belongs to an extension.
-    static boolean canBeDropped(int function) {
-        return Extensions.of(function) != null || isUsers(function);
+    /// Returns the functions and operators that one node of an expression calls, except the
+    /// built-in ones, which cannot be dropped.
+    static List<ObjectAddress> called(Expr part) {
+        return switch (part) {
+            case Expr.FunctionCall call -> procedure(call.function());
+            case Expr.AggregateCall call -> procedure(call.function());
+            case Expr.WindowCall call -> procedure(call.function());
+            case Expr.OperatorCall call -> operators(List.of(call.operator()));
+            case Expr.ScalarArrayCall call -> operators(List.of(call.operator()));
+            case Expr.RowCompare rows -> operators(rows.operators());
+            default -> List.of();
+        };
+    }
+
+    private static List<ObjectAddress> procedure(int oid) {
+        return isUsers(oid) || ExtensionMembers.find(oid) != null
+                ? List.of(new ObjectAddress(BuiltInObjects.CLASS_PROCEDURE, oid, 0))
+                : List.of();
+    }
+
+    private static List<ObjectAddress> operators(List<Integer> oids) {
+        return oids.stream()
+                .filter(QueryReferences::isUsers)
+                .map(oid -> new ObjectAddress(BuiltInObjects.CLASS_OPERATOR, oid, 0))
+                .toList();
     }
 
     private static boolean isUsers(int oid) {
@@ -92,10 +115,10 @@ final class QueryReferences {
                                 when constant.type() == Oids.REGCLASS
                                         && constant.value() instanceof Long oid ->
                                 add(BuiltInObjects.CLASS_RELATION, oid.intValue(), 0);
-                        case Expr.FunctionCall call when canBeDropped(call.function()) ->
-                                add(BuiltInObjects.CLASS_PROCEDURE, call.function(), 0);
+
                         default -> {}
                     }
+                    called(part).forEach(used -> add(used.catalog(), used.object(), 0));
                     if (isUsers(part.type()) && !(part instanceof Expr.Var)) {
                         add(BuiltInObjects.CLASS_TYPE, part.type(), 0);
                     }

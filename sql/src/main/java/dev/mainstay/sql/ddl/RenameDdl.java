@@ -361,6 +361,10 @@ final class RenameDdl {
             }
             throw SqlException.unsupported("ALTER TYPE … SET SCHEMA of a composite type");
         }
+        if (object != null && statement.objectType() == ObjectType.EXTENSION) {
+            new ExtensionDdl(ddl).move(object.names().getLast(), namespace);
+            return;
+        }
         boolean isRoutine =
                 switch (statement.objectType()) {
                     case FUNCTION, PROCEDURE, ROUTINE -> true;

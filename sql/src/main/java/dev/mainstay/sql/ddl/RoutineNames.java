@@ -8,7 +8,7 @@ import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
@@ -95,7 +95,10 @@ final class RoutineNames {
     private SqlException missing(
             ObjectType type, ObjectWithArgs object, @Nullable List<Integer> types) {
         var name = String.join(".", object.names());
-        if (!BuiltInProcedures.named(object.names().getLast()).isEmpty()) {
+        if (ProcedureCatalog.named(ddl.view(), object.names().getLast()).stream()
+                .anyMatch(known ->
+                        ddl.view().routine(known.oid()) == null
+                                && (types == null || types.equals(known.argumentTypes())))) {
             return new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "must be owner of function " + object.names().getLast());

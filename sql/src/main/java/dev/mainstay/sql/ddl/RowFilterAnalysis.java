@@ -6,11 +6,11 @@ import dev.mainstay.sql.analyze.Mutability;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.BuiltInOperators;
-import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.query.Expr;
@@ -75,7 +75,7 @@ final class RowFilterAnalysis {
     private static boolean isMutable(int function, CatalogView catalog) {
         return function != 0
                 && (isUsers(function)
-                        || Extensions.of(function) != null
+                        || ExtensionMembers.find(function) != null
                         || ProcedureCatalog.get(catalog, function).volatility()
                                 != Volatility.IMMUTABLE);
     }

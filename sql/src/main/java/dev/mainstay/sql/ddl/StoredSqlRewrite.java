@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
@@ -14,7 +15,6 @@ import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.deparse.Deparser;
-import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
@@ -65,7 +65,9 @@ final class StoredSqlRewrite {
                 }
                 case UserType type -> named.addAll(List.of(type.oid(), type.array()));
                 case Routine routine -> named.add(routine.oid());
-                case Extension extension -> named.addAll(Extensions.functions(extension.oid()));
+                case Extension extension ->
+                        ExtensionMembers.of(extension.oid())
+                                .forEach(member -> named.add(member.oid()));
                 default -> {}
             }
         }

@@ -83,13 +83,8 @@ final class StoredSqlWriter {
                                             oid.intValue(),
                                             0));
                         }
-                        if (QueryReferences.canBeDropped(Mutability.function(part))) {
-                            found.add(
-                                    new Reference(
-                                            dependent,
-                                            BuiltInObjects.CLASS_PROCEDURE,
-                                            Mutability.function(part),
-                                            0));
+                        for (var used : QueryReferences.called(part)) {
+                            found.add(new Reference(dependent, used.catalog(), used.object(), 0));
                         }
                         if (Integer.compareUnsigned(part.type(), CatalogKeys.FIRST_OID) >= 0) {
                             found.add(

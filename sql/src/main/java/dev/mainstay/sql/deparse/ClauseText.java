@@ -51,7 +51,9 @@ final class ClauseText {
             var clause = clauses.get(i);
             out.add(i == 0 ? "" : ", ");
             item(out, query, clause.group(), isByNumber);
-            out.add(direction(clause.operator(), clause.isDescending(), clause.areNullsFirst()));
+            out.add(
+                    direction(
+                            out, clause.operator(), clause.isDescending(), clause.areNullsFirst()));
         }
     }
 
@@ -60,14 +62,17 @@ final class ClauseText {
             var key = keys.get(i);
             out.add(i == 0 ? "" : ", ");
             item(out, key.expression());
-            out.add(direction(key.operator(), key.isDescending(), key.areNullsFirst()));
+            out.add(direction(out, key.operator(), key.isDescending(), key.areNullsFirst()));
         }
     }
 
-    private static String direction(int operator, boolean isDescending, boolean areNullsFirst) {
+    private static String direction(
+            SqlWriter out, int operator, boolean isDescending, boolean areNullsFirst) {
         var sign = BuiltInOperators.of(operator);
         if (sign != null && !sign.name().equals("<") && !sign.name().equals(">")) {
-            return " USING " + sign.name() + (areNullsFirst ? " NULLS FIRST" : " NULLS LAST");
+            return " USING "
+                    + ExpressionText.operatorName(out, operator)
+                    + (areNullsFirst ? " NULLS FIRST" : " NULLS LAST");
         }
         if (isDescending) {
             return areNullsFirst ? " DESC" : " DESC NULLS LAST";

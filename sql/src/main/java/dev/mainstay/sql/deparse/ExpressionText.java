@@ -1,6 +1,5 @@
 package dev.mainstay.sql.deparse;
 
-import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -258,7 +257,7 @@ final class ExpressionText {
         out.add(".").name(FieldNames.name(out, e.row(), e.attribute()));
     }
 
-    static String operatorName(int operator) {
-        return BuiltInOperators.get(operator).name();
+    static String operatorName(SqlWriter out, int operator) {
+        return out.names.objects().operator(operator);
     }
 }

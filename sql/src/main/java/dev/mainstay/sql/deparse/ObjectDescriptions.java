@@ -3,13 +3,16 @@ package dev.mainstay.sql.deparse;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.system.ObjectDependencies;
 import java.util.ArrayList;
 
@@ -49,7 +52,8 @@ public final class ObjectDescriptions {
             case BuiltInObjects.CLASS_PUBLICATION -> publication(oid);
             case BuiltInObjects.CLASS_PUBLICATION_TABLE, BuiltInObjects.CLASS_PUBLICATION_SCHEMA ->
                     publicationMember(oid);
-            default -> "object " + Integer.toUnsignedString(oid);
+            case BuiltInObjects.CLASS_OPERATOR -> operator(oid);
+            default -> member(oid);
         };
     }
 
@@ -173,5 +177,59 @@ public final class ObjectDescriptions {
             types.add(names.type(type, -1));
         }
         return "function " + names.procedure(procedure) + "(" + String.join(",", types) + ")";
+    }
+
+    private String operator(int oid) {
+        var operator = OperatorCatalog.of(catalog, oid);
+        if (operator == null) {
+            return "operator " + Integer.toUnsignedString(oid);
+        }
+        return "operator %s%s(%s,%s)"
+                .formatted(
+                        OperatorCatalog.isVisible(catalog, operator)
+                                ? ""
+                                : names.schema(operator.namespace()) + ".",
+                        operator.name(),
+                        operator.left() == 0 ? "NONE" : names.type(operator.left(), -1),
+                        names.type(operator.right(), -1));
+    }
+
+    private String cast(int source, int target) {
+        return "cast from " + names.type(source, -1) + " to " + names.type(target, -1);
+    }
+
+    /// Describes an object of a kind that only extensions add.
+    private String member(int oid) {
+        var member = ExtensionMembers.find(oid);
+        if (member == null) {
+            return "object " + Integer.toUnsignedString(oid);
+        }
+        var row = member.row();
+        int namespace = ExtensionMembers.namespace(oid, 0, catalog);
+        return switch (member.catalog()) {
+            case BuiltInObjects.CLASS_CAST -> cast(row.oid("castsource"), row.oid("casttarget"));
+            case BuiltInObjects.CLASS_OPERATOR_CLASS ->
+                    "operator class "
+                            + names.procedure(namespace, row.text("opcname"))
+                            + forMethod(row.oid("opcmethod"));
+            case BuiltInObjects.CLASS_OPERATOR_FAMILY ->
+                    "operator family "
+                            + names.procedure(namespace, row.text("opfname"))
+                            + forMethod(row.oid("opfmethod"));
+            default ->
+                    row.has("dictname")
+                            ? "text search dictionary "
+                                    + names.procedure(namespace, row.text("dictname"))
+                            : "text search template "
+                                    + names.procedure(namespace, row.text("tmplname"));
+        };
+    }
+
+    private static String forMethod(int method) {
+        return Seed.of("pg_am").rows().stream()
+                .filter(row -> row.oid("oid") == method)
+                .map(row -> " for access method " + row.text("amname"))
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -2,7 +2,7 @@ package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.function.Extensions;
+import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
@@ -70,8 +70,20 @@ public final class ObjectNameText {
         return false;
     }
 
+    /// Returns an operator as an expression writes it: `+` or `OPERATOR(public.+)`.
+    String operator(int oid) {
+        var operator = OperatorCatalog.get(catalog, oid);
+        boolean isPlain =
+                isForStorage
+                        ? operator.namespace() == PG_CATALOG
+                        : OperatorCatalog.isVisible(catalog, operator);
+        return isPlain
+                ? operator.name()
+                : "OPERATOR(" + schema(operator.namespace()) + "." + operator.name() + ")";
+    }
+
     public String procedure(Procedure procedure) {
-        return procedure(Extensions.namespace(procedure, catalog), procedure.name());
+        return procedure(procedure.namespace(), procedure.name());
     }
 
     public String procedure(int namespace, String name) {

@@ -24,7 +24,7 @@ final class OperatorText {
         var name =
                 call.kind() == OperatorForm.IS_DISTINCT_FROM
                         ? "IS DISTINCT FROM"
-                        : operatorName(call.operator());
+                        : operatorName(out, call.operator());
         if (arguments.size() == 2) {
             operand(out, arguments.getFirst(), true, call);
             out.add(" ");
@@ -37,7 +37,7 @@ final class OperatorText {
     static void array(SqlWriter out, Expr.ScalarArrayCall call) {
         out.open();
         operand(out, call.scalar(), true, call);
-        out.add(" " + operatorName(call.operator()) + (call.isAll() ? " ALL (" : " ANY ("));
+        out.add(" " + operatorName(out, call.operator()) + (call.isAll() ? " ALL (" : " ANY ("));
         operand(out, call.array(), true, call);
         if (call.array() instanceof Expr.SubLink link && link.kind() == Expr.SubLinkKind.EXPR) {
             // Without a cast, this would be read as ANY over the subquery's rows, not over its
@@ -86,7 +86,7 @@ final class OperatorText {
     static void rows(SqlWriter out, Expr.RowCompare comparison) {
         out.add("(");
         ExpressionText.row(out, comparison.left());
-        out.add(" " + operatorName(comparison.operators().getFirst()) + " ");
+        out.add(" " + operatorName(out, comparison.operators().getFirst()) + " ");
         ExpressionText.row(out, comparison.right());
         out.add(")");
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.deparse;
 
+import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Expr.BoolKind;
 import dev.mainstay.sql.query.Expr.Form;
@@ -75,7 +76,9 @@ final class Parenthesization {
     }
 
     private static @Nullable String sign(Expr.OperatorCall call) {
-        var name = ExpressionText.operatorName(call.operator());
+        var operator = BuiltInOperators.get(call.operator());
+        // OPERATOR(…) has another precedence than the sign in it.
+        var name = operator.isCore() ? operator.name() : "";
         return call.arguments().size() == 2 && name.length() == 1 && "+-*/%".contains(name)
                 ? name
                 : null;

@@ -33,11 +33,11 @@ final class SubLinkText {
         return switch (test) {
             case Expr.OperatorCall call -> {
                 ExpressionText.write(out, call.arguments().getFirst(), true);
-                yield operatorName(call.operator());
+                yield operatorName(out, call.operator());
             }
             case Expr.RowCompare comparison -> {
                 list(out, comparison.left());
-                yield operatorName(comparison.operators().getFirst());
+                yield operatorName(out, comparison.operators().getFirst());
             }
             case Expr.Bool all -> {
                 var left = new ArrayList<Expr>();
@@ -45,7 +45,7 @@ final class SubLinkText {
                 for (var argument : all.arguments()) {
                     if (argument instanceof Expr.OperatorCall call) {
                         left.add(call.arguments().getFirst());
-                        operator = operatorName(call.operator());
+                        operator = operatorName(out, call.operator());
                     }
                 }
                 list(out, left);

@@ -1,15 +1,18 @@
 package dev.mainstay.sql.function;
 
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.kind.OperatorKind;
 import dev.mainstay.sql.seed.Seed;
+import dev.mainstay.sql.type.Oids;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// PostgreSQL's built-in operators.
+/// PostgreSQL's built-in operators, and those of all extensions. A look-up by a name that a user
+/// has written belongs to [OperatorCatalog].
 public final class BuiltInOperators {
 
     private static final BuiltInOperators BUILT_IN = new BuiltInOperators();
@@ -24,6 +27,7 @@ public final class BuiltInOperators {
     /// @param function the oid of the function that implements the operator
     public record Operator(
             int oid,
+            int namespace,
             String name,
             OperatorKind kind,
             int left,
@@ -33,13 +37,38 @@ public final class BuiltInOperators {
             int negator,
             int function,
             boolean canMerge,
-            boolean canHash) {}
+            boolean canHash) {
+
+        /// Returns whether the operator is PostgreSQL's own, so that its name says what it does.
+        public boolean isCore() {
+            return Integer.compareUnsigned(oid, Oids.FIRST_USER_OID) < 0;
+        }
+
+        Operator inNamespace(int other) {
+            return other == namespace
+                    ? this
+                    : new Operator(
+                            oid,
+                            other,
+                            name,
+                            kind,
+                            left,
+                            right,
+                            result,
+                            commutator,
+                            negator,
+                            function,
+                            canMerge,
+                            canHash);
+        }
+    }
 
     private BuiltInOperators() {
         for (var row : Seed.of("pg_operator").rows()) {
             var operator =
                     new Operator(
                             row.oid("oid"),
+                            BuiltInObjects.PG_CATALOG,
                             row.text("oprname"),
                             OperatorKind.of(row.letter("oprkind")),
                             row.oid("oprleft"),
@@ -63,7 +92,7 @@ public final class BuiltInOperators {
         return Objects.requireNonNull(of(oid), () -> "no operator " + oid);
     }
 
-    public static List<Operator> named(String name) {
+    static List<Operator> named(String name) {
         return BUILT_IN.byName.getOrDefault(name, List.of());
     }
 

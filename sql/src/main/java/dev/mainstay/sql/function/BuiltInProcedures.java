@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function;
 
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
@@ -30,7 +31,7 @@ public final class BuiltInProcedures {
 
     private BuiltInProcedures() {
         Seed.of("pg_proc").rows().forEach(this::add);
-        Seed.of("extension_proc").rows().forEach(this::add);
+
         addCast(BuiltInCasts.INT4_TO_OID, "oid", Oids.INT4, Oids.OID, "int4tooid");
         addCast(BuiltInCasts.OID_TO_INT4, "int4", Oids.OID, Oids.INT4, "oidtoint4");
     }
@@ -80,7 +81,7 @@ public final class BuiltInProcedures {
     /// Returns all built-in functions except those of extensions.
     public static Collection<Procedure> all() {
         return BUILT_IN.byOid.values().stream()
-                .filter(procedure -> Extensions.of(procedure.oid()) == null)
+                .filter(procedure -> ExtensionMembers.find(procedure.oid()) == null)
                 .toList();
     }
 

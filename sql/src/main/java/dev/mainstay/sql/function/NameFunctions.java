@@ -42,7 +42,7 @@ final class NameFunctions {
             return "-";
         }
         var builtIn = Types.of((int) oid);
-        if (builtIn != null) {
+        if (builtIn != null && oid < Oids.FIRST_USER_OID) {
             return typmod == null
                     ? TypeNames.format(builtIn)
                     : TypeNames.format(builtIn, int4(typmod));

@@ -48,4 +48,25 @@ public record Procedure(
                 .mapToObj(names::get)
                 .toList();
     }
+
+    Procedure inNamespace(int other) {
+        return other == namespace
+                ? this
+                : new Procedure(
+                        oid,
+                        other,
+                        name,
+                        kind,
+                        isStrict,
+                        returnsSet,
+                        volatility,
+                        variadic,
+                        argumentTypes,
+                        allTypes,
+                        modes,
+                        names,
+                        defaults,
+                        returnType,
+                        source);
+    }
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Routine.Parameter;
 import dev.mainstay.sql.error.CheckedList;
@@ -27,7 +28,7 @@ public final class ProcedureCatalog {
     public static @Nullable Procedure of(CatalogView catalog, int oid) {
         var builtIn = BuiltInProcedures.of(oid);
         if (builtIn != null) {
-            return builtIn;
+            return placed(catalog, builtIn);
         }
         var routine = catalog.routine(oid);
         return routine == null ? null : procedure(catalog, routine);
@@ -38,15 +39,23 @@ public final class ProcedureCatalog {
         return Objects.requireNonNull(of(catalog, oid), () -> "no function " + oid);
     }
 
+    /// Returns the functions of this name in all schemas.
     public static List<Procedure> named(CatalogView catalog, String name) {
-        var builtIn = BuiltInProcedures.named(name);
-        var others = catalog.routines(name);
-        if (others.isEmpty()) {
-            return builtIn;
+        var all = new CheckedList<Procedure>();
+        for (var builtIn : BuiltInProcedures.named(name)) {
+            var placed = placed(catalog, builtIn);
+            if (placed.namespace() != 0) {
+                all.add(placed);
+            }
         }
-        var all = new CheckedList<>(builtIn);
-        others.forEach(routine -> all.add(procedure(catalog, routine)));
+        catalog.routines(name).forEach(routine -> all.add(procedure(catalog, routine)));
         return all;
+    }
+
+    /// Puts an extension's function into its schema, which is 0 unless the extension is installed.
+    private static Procedure placed(CatalogView catalog, Procedure builtIn) {
+        return builtIn.inNamespace(
+                ExtensionMembers.namespace(builtIn.oid(), builtIn.namespace(), catalog));
     }
 
     public static Procedure procedure(CatalogView catalog, Routine routine) {

@@ -10,7 +10,7 @@
 /// `Formats.names()`, which [Env#formats] must supply.
 ///
 /// - Catalog data: [BuiltInProcedures], [BuiltInOperators], [BuiltInCasts], [DefaultOrders],
-///   [Extensions], [Procedure], [ProcedureCatalog].
+///   [Extensions], [Procedure], [ProcedureCatalog], [OperatorCatalog].
 /// - Calling convention: [Fn], [Aggregate], [CallSite], [RowColumn], [Env], [StrictArguments],
 ///   [RoutineCalls], [TriggerCalls].
 /// - Functions for all types: [CodecFunctions], [ComparisonFunctions], [GeneralFunctions],

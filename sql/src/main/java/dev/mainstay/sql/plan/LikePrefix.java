@@ -58,6 +58,9 @@ public final class LikePrefix {
             return null;
         }
         var operator = BuiltInOperators.get(call.operator());
+        if (!operator.isCore()) {
+            return null;
+        }
         if (operator.name().equals("~~") && operator.right() == Oids.BYTEA) {
             return of(PatternSyntax.BINARY_LIKE, call.arguments(), false);
         }
@@ -199,6 +202,7 @@ public final class LikePrefix {
     static @Nullable String exactMatch(Expr.OperatorCall call) {
         if (!(call.arguments().getLast() instanceof Expr.Const known)
                 || !(known.value() instanceof String pattern)
+                || !BuiltInOperators.get(call.operator()).isCore()
                 || !BuiltInOperators.get(call.operator()).name().equals("~")
                 || !pattern.startsWith("^(")
                 || !pattern.endsWith(")$")) {

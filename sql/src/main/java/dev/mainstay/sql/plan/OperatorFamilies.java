@@ -23,7 +23,7 @@ final class OperatorFamilies {
     private static final OperatorFamilies ALL = new OperatorFamilies();
 
     private final Map<Integer, List<Member>> byOperator = new HashMap<>();
-    private final Map<Long, Integer> byTypes = new HashMap<>();
+    private final Map<Slot, Integer> byTypes = new HashMap<>();
     private final Map<Integer, Integer> familyOfClass = new HashMap<>();
     private final Map<Integer, Integer> defaultFamily = new HashMap<>();
 
@@ -41,7 +41,7 @@ final class OperatorFamilies {
                                 row.oid("amopopr"));
                 byOperator.computeIfAbsent(member.operator(), _ -> new ArrayList<>()).add(member);
                 byTypes.put(
-                        key(member.family(), member.left(), member.right(), member.strategy()),
+                        new Slot(member.family(), member.left(), member.right(), member.strategy()),
                         member.operator());
             }
         }
@@ -55,10 +55,7 @@ final class OperatorFamilies {
         }
     }
 
-    /// Packs a look-up key. Built-in types and families have oids below 2¹⁶.
-    private static long key(int family, int left, int right, int strategy) {
-        return ((long) family << 44) ^ ((long) left << 24) ^ ((long) right << 4) ^ strategy;
-    }
+    private record Slot(int family, int left, int right, int strategy) {}
 
     /// Returns the operator's memberships; empty if it is no btree operator.
     static List<Member> of(int operator) {
@@ -77,7 +74,7 @@ final class OperatorFamilies {
 
     /// Returns the family's operator for these types, or 0.
     static int operator(int family, int left, int right, int strategy) {
-        return ALL.byTypes.getOrDefault(key(family, left, right, strategy), 0);
+        return ALL.byTypes.getOrDefault(new Slot(family, left, right, strategy), 0);
     }
 
     /// Returns the family of an index column, by its operator class or else by its type.

@@ -2,7 +2,6 @@ package dev.mainstay.sql.seed;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -15,35 +14,44 @@ import org.jspecify.annotations.Nullable;
 
 /// The built-in rows of one PostgreSQL catalog table, read from a resource in COPY's text format
 /// with a header line. The rows of Mainstay's own objects follow from the resource of the same name
-/// in `own/`, which has the same columns.
+/// in `own/`, and those of all extensions, installed or not, from the one in `extension/`.
 public final class Seed {
 
-    private final Map<String, Integer> columns = new HashMap<>();
-    private final List<@Nullable String[]> rows = new ArrayList<>();
+    private final List<Row> rows = new ArrayList<>();
 
     private Seed() {}
 
     /// Loads a table, such as `pg_type`.
     public static Seed of(String table) {
         var seed = new Seed();
-        var resource = table + ".tsv";
-        seed.read(Objects.requireNonNull(Seed.class.getResourceAsStream(resource), () -> resource));
-        var own = Seed.class.getResourceAsStream("own/" + resource);
-        if (own != null) {
-            seed.read(own);
+        for (var folder : List.of("", "own/", "extension/")) {
+            seed.read(folder + table);
         }
+        assert !seed.rows.isEmpty() : table;
         return seed;
     }
 
-    private void read(InputStream stream) {
+    /// Loads only the extensions' rows of a table.
+    public static Seed ofExtensions(String table) {
+        var seed = new Seed();
+        seed.read("extension/" + table);
+        return seed;
+    }
+
+    private void read(String name) {
+        var stream = Seed.class.getResourceAsStream(name + ".tsv");
+        if (stream == null) {
+            return;
+        }
         try (var lines =
                 new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
+            var columns = new HashMap<String, Integer>();
             var header = split(Objects.requireNonNull(lines.readLine()));
             for (int i = 0; i < header.length; i++) {
                 columns.put(Objects.requireNonNull(header[i]), i);
             }
             for (var line = lines.readLine(); line != null; line = lines.readLine()) {
-                rows.add(split(line));
+                rows.add(new Row(columns, split(line)));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -51,7 +59,7 @@ public final class Seed {
     }
 
     public List<Row> rows() {
-        return rows.stream().map(row -> new Row(this, row)).toList();
+        return List.copyOf(rows);
     }
 
     private static @Nullable String[] split(String line) {
@@ -89,22 +97,26 @@ public final class Seed {
     /// One row; columns by name.
     public static final class Row {
 
-        private final Seed seed;
+        private final Map<String, Integer> columns;
         private final @Nullable String[] values;
 
-        private Row(Seed seed, @Nullable String[] values) {
-            this.seed = seed;
+        private Row(Map<String, Integer> columns, @Nullable String[] values) {
+            this.columns = columns;
             this.values = values;
+        }
+
+        /// Returns the name of the extension that brings the row, or null.
+        public @Nullable String extension() {
+            return has("extension") ? text("extension") : null;
         }
 
         /// Whether the table has such a column.
         public boolean has(String column) {
-            return seed.columns.containsKey(column);
+            return columns.containsKey(column);
         }
 
         public @Nullable String optional(String column) {
-            return values[
-                    Objects.requireNonNull(seed.columns.get(column), () -> "no column " + column)];
+            return values[Objects.requireNonNull(columns.get(column), () -> "no column " + column)];
         }
 
         public String text(String column) {

@@ -83,7 +83,7 @@ final class ExtensionTables {
                         .text(extension.name())
                         .oid(extension.owner())
                         .oid(extension.namespace())
-                        .flag(false)
+                        .flag(!Extensions.PREINSTALLED.contains(extension))
                         .text(extension.version())
                         .nulls(2));
     }
@@ -113,8 +113,8 @@ final class ExtensionTables {
                             .text(extension.version())
                             .flag(isInstalled(request, extension))
                             .flag(true)
-                            .flag(extension.oid() != BuiltInObjects.STATEMENT_STATISTICS)
-                            .flag(false)
+                            .flag(extension.isTrusted())
+                            .flag(extension.oid() >= Extension.FIRST_OID)
                             .nulls(2)
                             .text(extension.comment()));
         }
@@ -125,28 +125,12 @@ final class ExtensionTables {
 
         private static final Map<String, Object> OWNER = Map.of("proowner", SeedRows.OWNER);
 
-        private static final int NAMESPACE = 2;
-
         private final SeedRows builtIn = new SeedRows("pg_proc", "pg_proc", OWNER);
-        private final SeedRows extensions = new SeedRows("pg_proc", "extension_proc", OWNER);
 
         @Override
         public void read(SystemScan request) {
             builtIn.read(request);
-            extensions.read(
-                    new SystemScan(request.pins(), request.env(), row -> add(request, row)));
             RoutineRows.read(request);
-        }
-
-        private static void add(SystemScan request, @Nullable Object[] row) {
-            var function = (Long) row[0];
-            var available = function == null ? null : Extensions.of(function.intValue());
-            var installed = available == null ? null : request.catalog().extension(available.oid());
-            if (installed != null) {
-                @Nullable Object[] placed = row.clone();
-                placed[NAMESPACE] = (long) installed.namespace();
-                request.rows().accept(placed);
-            }
         }
     }
 }

@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.DerivedOids;
 import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
@@ -15,7 +16,6 @@ import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.kind.DependencyType;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
@@ -51,6 +51,12 @@ public final class ObjectDependencies {
     /// Returns some dependencies, among them all from and to the object with this oid.
     public static List<Edge> around(int oid, CatalogView catalog) {
         var objects = new LinkedHashSet<>(catalog.mentioning(oid));
+        var extension = ExtensionMembers.owner(oid, catalog);
+        if (extension != null) {
+            objects.add(extension);
+            var type = catalog.type(oid);
+            objects.addAll(catalog.mentioning(type == null ? 0 : type.array()));
+        }
         // A use of an array type depends on the element type.
         for (var object : List.copyOf(objects)) {
             if (object instanceof UserType type && type.oid() == oid) {
@@ -119,11 +125,13 @@ public final class ObjectDependencies {
     private void add(Extension extension) {
         var self = new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, extension.oid(), 0);
         inNamespace(self, extension.namespace());
-        for (int function : Extensions.functions(extension.oid())) {
-            add(
-                    new ObjectAddress(BuiltInObjects.CLASS_PROCEDURE, function, 0),
-                    self,
-                    DependencyType.EXTENSION);
+        for (var member : ExtensionMembers.of(extension.oid())) {
+            int element = member.row().has("typelem") ? member.row().oid("typelem") : 0;
+            if (element == 0) {
+                add(member.address(), self, DependencyType.EXTENSION);
+            } else {
+                add(member.address(), type(element), DependencyType.INTERNAL);
+            }
         }
     }
 
@@ -264,6 +272,15 @@ public final class ObjectDependencies {
 
     private void add(Relation relation, Index index) {
         var self = relation(index.oid(), 0);
+        for (var part : index.parts()) {
+            if (isUsers(part.operatorClass())) {
+                add(
+                        self,
+                        new ObjectAddress(
+                                BuiltInObjects.CLASS_OPERATOR_CLASS, part.operatorClass(), 0),
+                        DependencyType.NORMAL);
+            }
+        }
         for (var constraint : relation.constraints()) {
             if (constraint.foreign() == null && constraint.index() == index.oid()) {
                 add(

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.seed.Seed;
@@ -9,12 +10,14 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a catalog that lists only built-in objects, read once from its seed. A column that
-/// the seed lacks has the same value in all rows.
+/// the seed lacks has the same value in all rows. An extension's rows appear where it is installed,
+/// in its schema.
 final class SeedRows implements SystemScan.Table {
 
     private static final int FIRST_PIN = 1;
@@ -29,6 +32,12 @@ final class SeedRows implements SystemScan.Table {
     private final Map<Object, List<@Nullable Object[]>> byFirst = new HashMap<>();
     private final Map<Object, List<@Nullable Object[]>> bySecond = new HashMap<>();
 
+    /// The rows of extensions, with the oid of the extension.
+    private final IdentityHashMap<@Nullable Object[], Integer> extensions = new IdentityHashMap<>();
+
+    /// The position of the column that names the schema, or -1.
+    private int namespaceColumn = -1;
+
     /// @param seed the name of the seed's resource
     SeedRows(String table, String seed, Map<String, Object> constants) {
         this.table = table;
@@ -41,7 +50,17 @@ final class SeedRows implements SystemScan.Table {
 
     @Override
     public void read(SystemScan request) {
-        all(request).forEach(request.rows());
+        for (var row : all(request)) {
+            var oid = extensions.get(row);
+            var extension = oid == null ? null : request.catalog().extension(oid);
+            if (oid == null || (extension != null && namespaceColumn < 0)) {
+                request.rows().accept(row);
+            } else if (extension != null) {
+                @Nullable Object[] placed = row.clone();
+                placed[namespaceColumn] = (long) extension.namespace();
+                request.rows().accept(placed);
+            }
+        }
     }
 
     private synchronized List<@Nullable Object[]> all(SystemScan request) {
@@ -68,12 +87,20 @@ final class SeedRows implements SystemScan.Table {
 
     private List<@Nullable Object[]> load(Relation relation) {
         var loaded = new ArrayList<@Nullable Object[]>();
+        for (var column : relation.columns()) {
+            if (column.name().endsWith("namespace")) {
+                namespaceColumn = column.number() - 1;
+            }
+        }
         for (var source : Seed.of(seed).rows()) {
             @Nullable Object[] row = new @Nullable Object[relation.columns().size()];
             for (int i = 0; i < row.length; i++) {
                 row[i] = value(source, relation.columns().get(i));
             }
             loaded.add(row);
+            if (source.extension() != null) {
+                extensions.put(row, ExtensionMembers.extension(source));
+            }
             index(byFirst, row[0], row);
             index(bySecond, row[1], row);
         }

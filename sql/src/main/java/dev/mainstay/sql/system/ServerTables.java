@@ -1,6 +1,7 @@
 package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.type.Interval;
@@ -39,6 +40,10 @@ final class ServerTables {
             var own = session.rawSetting(name);
             var value = own == null ? setting.initial() : own;
             var seed = SETTINGS.get(name);
+            int extension = seed == null ? 0 : ExtensionMembers.extension(seed);
+            if (extension != 0 && request.catalog().extension(extension) == null) {
+                continue;
+            }
             boolean isOfNode =
                     setting.context() == Setting.Context.POSTMASTER || name.startsWith("ssl");
             boolean isDefault = value.equals(setting.initial());

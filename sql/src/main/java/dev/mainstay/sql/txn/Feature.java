@@ -54,6 +54,12 @@ public enum Feature {
 
     /// The rows of dropped, truncated and rewritten tables are kept as long as other history.
     RETAINED_RANGES(3, "keeping the rows of dropped tables"),
+
+    /// The extensions that bring more than functions, such as `citext`.
+    EXTENSION_OBJECTS(3, "this extension"),
+
+    /// Aggregates, operators and casts that a user defines.
+    USER_OPERATORS(3, "a user-defined aggregate, operator or cast"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

@@ -6,6 +6,11 @@ public final class Oids {
     /// The first oid of user-defined objects, PostgreSQL's `FirstNormalObjectId`.
     public static final int FIRST_USER_OID = 16_384;
 
+    /// The types of the extensions of the same names.
+    public static final int CITEXT = 2_000_004_000;
+
+    public static final int HSTORE = 2_000_005_000;
+
     public static final int BOOL = 16;
     public static final int BYTEA = 17;
     public static final int INTERNAL_CHAR = 18;

@@ -29,4 +29,24 @@ public record PgType(
     public boolean isArray() {
         return category == TypeCategory.ARRAY && length == -1 && element != 0;
     }
+
+    /// Returns the same type under another qualified name.
+    public PgType renamed(int newNamespace, String newName) {
+        return new PgType(
+                oid,
+                newNamespace,
+                newName,
+                kind,
+                length,
+                category,
+                isPreferred,
+                delimiter,
+                element,
+                array,
+                relation,
+                base,
+                baseTypmod,
+                isNotNull,
+                codec);
+    }
 }

@@ -12,10 +12,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// PostgreSQL's built-in types, including the row types of its catalogs. User-defined types come
-/// from the catalog, which also consults this class.
+/// from the catalog, which also consults this class. The types of extensions are here too, but only
+/// the catalog knows whether they exist, and their schema.
 public final class Types {
 
     private static final Map<Integer, PgType> BUILT_IN = new Loader().load();
+    private static final List<PgType> CORE =
+            BUILT_IN.values().stream().filter(type -> type.oid() < Oids.FIRST_USER_OID).toList();
 
     private Types() {}
 
@@ -28,8 +31,9 @@ public final class Types {
         return Objects.requireNonNull(of(oid), () -> "no type " + oid);
     }
 
+    /// Returns all types but those of extensions.
     public static Collection<PgType> all() {
-        return BUILT_IN.values();
+        return CORE;
     }
 
     /// Creates the types from the seed data, each after the types that it depends on.

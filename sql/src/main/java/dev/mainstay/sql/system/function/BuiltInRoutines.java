@@ -2,8 +2,8 @@ package dev.mainstay.sql.system.function;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Routine;
-import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.kind.ParallelSafety;
 import dev.mainstay.sql.seed.Seed;
@@ -23,9 +23,7 @@ final class BuiltInRoutines {
 
     private static Map<Integer, Seed.Row> rows() {
         var rows = new HashMap<Integer, Seed.Row>();
-        for (var seed : List.of("pg_proc", "extension_proc")) {
-            Seed.of(seed).rows().forEach(row -> rows.put(row.oid("oid"), row));
-        }
+        Seed.of("pg_proc").rows().forEach(row -> rows.put(row.oid("oid"), row));
         return rows;
     }
 
@@ -34,7 +32,7 @@ final class BuiltInRoutines {
         var row = Objects.requireNonNull(ROWS.get(procedure.oid()));
         return new Routine(
                 procedure.oid(),
-                Extensions.namespace(procedure, catalog),
+                ExtensionMembers.namespace(procedure.oid(), procedure.namespace(), catalog),
                 procedure.name(),
                 procedure.kind(),
                 BuiltInObjects.SUPERUSER,

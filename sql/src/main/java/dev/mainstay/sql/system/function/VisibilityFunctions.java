@@ -3,9 +3,10 @@ package dev.mainstay.sql.system.function;
 import static dev.mainstay.sql.system.function.ResultValues.oid;
 
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.type.PgType;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ final class VisibilityFunctions {
                 .one("pg_function_is_visible", (call, id) -> isFunctionVisible(call, oid(id)))
                 .one(
                         "pg_operator_is_visible",
-                        (call, id) -> isBuiltInVisible(call, BuiltInOperators.of(oid(id))));
+                        (call, id) -> isOperatorVisible(call.env().catalog(), oid(id)));
         for (var kind :
                 new String[] {
                     "collation",
@@ -40,7 +41,9 @@ final class VisibilityFunctions {
                     "ts_parser",
                     "ts_template"
                 }) {
-            builtins.one("pg_" + kind + "_is_visible", (call, id) -> isBuiltInVisible(call, id));
+            builtins.one(
+                    "pg_" + kind + "_is_visible",
+                    (call, id) -> ExtensionMembers.isOnPath(oid(id), call.env().catalog()));
         }
         builtins.one("pg_statistics_obj_is_visible", (_, _) -> null);
     }
@@ -99,5 +102,10 @@ final class VisibilityFunctions {
 
     private static @Nullable Object isBuiltInVisible(CallSite call, @Nullable Object object) {
         return object == null ? null : call.env().catalog().searchPath().contains(PG_CATALOG);
+    }
+
+    private static @Nullable Object isOperatorVisible(CatalogView catalog, int oid) {
+        var operator = OperatorCatalog.of(catalog, oid);
+        return operator == null ? null : OperatorCatalog.isVisible(catalog, operator);
     }
 }

@@ -1,0 +1,84 @@
+package dev.mainstay.sql.function;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.ExtensionMembers;
+import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.function.BuiltInOperators.Operator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Looks up the operators that exist in a database, with their schemas.
+public final class OperatorCatalog {
+
+    private OperatorCatalog() {}
+
+    public static @Nullable Operator of(CatalogView catalog, int oid) {
+        var builtIn = BuiltInOperators.of(oid);
+        return builtIn == null ? null : placed(catalog, builtIn);
+    }
+
+    /// Returns an operator that must exist, because an analyzed expression refers to it.
+    public static Operator get(CatalogView catalog, int oid) {
+        return Objects.requireNonNull(of(catalog, oid), () -> "no operator " + oid);
+    }
+
+    private static @Nullable Operator placed(CatalogView catalog, Operator builtIn) {
+        int namespace = ExtensionMembers.namespace(builtIn.oid(), builtIn.namespace(), catalog);
+        return namespace == 0 ? null : builtIn.inNamespace(namespace);
+    }
+
+    /// Returns the operators of this name in all schemas.
+    public static List<Operator> named(CatalogView catalog, String name) {
+        var found = new CheckedList<Operator>();
+        for (var builtIn : BuiltInOperators.named(name)) {
+            var placed = placed(catalog, builtIn);
+            if (placed != null) {
+                found.add(placed);
+            }
+        }
+        return found;
+    }
+
+    /// Returns the operators of this name in the schemas of `path`. Of those with the same argument
+    /// types, the one in the earliest schema hides the others.
+    public static List<Operator> visible(CatalogView catalog, String name, List<Integer> path) {
+        var all = named(catalog, name);
+        var found = new CheckedList<Operator>();
+        for (int namespace : path) {
+            int earlier = found.size();
+            for (var operator : all) {
+                if (operator.namespace() == namespace
+                        && (earlier == 0
+                                || exact(found, operator.left(), operator.right()) == null)) {
+                    found.add(operator);
+                }
+            }
+        }
+        return found;
+    }
+
+    /// Returns whether the search path finds the operator by its name and argument types.
+    public static boolean isVisible(CatalogView catalog, Operator operator) {
+        return visible(catalog, operator.name(), searchPath(catalog, catalog.searchPath())).stream()
+                .anyMatch(found -> found.oid() == operator.oid());
+    }
+
+    /// Returns a search path without the temporary schema, in which no operator is searched.
+    public static List<Integer> searchPath(CatalogView catalog, List<Integer> path) {
+        var temporary = catalog.namespace("pg_temp");
+        return temporary == null
+                ? path
+                : path.stream().filter(oid -> oid != temporary.oid()).toList();
+    }
+
+    /// Returns the first operator with exactly these argument types, or null.
+    public static @Nullable Operator exact(List<Operator> operators, int left, int right) {
+        for (var operator : operators) {
+            if (operator.left() == left && operator.right() == right) {
+                return operator;
+            }
+        }
+        return null;
+    }
+}
