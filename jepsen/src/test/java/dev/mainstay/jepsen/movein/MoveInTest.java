@@ -115,7 +115,7 @@ class MoveInTest {
                         CREATE ROLE checked PASSWORD 'secret';
                         CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id);
                         CREATE VIEW of_parts AS TABLE parts;
-                        CREATE TABLE docs (id int PRIMARY KEY, tags text[], words tsvector[],
+                        CREATE TABLE docs (id int PRIMARY KEY, tags text[], shapes polygon[],
                             body text CHECK (xml_is_well_formed(body)));
                         CREATE INDEX by_tag ON docs USING gin (tags);
                         CREATE TABLE keyless AS SELECT 1 AS n; DELETE FROM keyless;
@@ -130,7 +130,7 @@ class MoveInTest {
                         "error: table public.parts: ",
                         "error: not tried: view public.of_parts",
                         "error: index public.by_tag: ",
-                        "error: column public.docs.words: ",
+                        "error: column public.docs.shapes: ",
                         "error: table public.keyless: has had updates or deletes",
                         "error: table public.cache: is unlogged",
                         "error: large objects: ",

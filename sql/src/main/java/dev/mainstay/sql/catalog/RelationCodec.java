@@ -18,6 +18,7 @@ import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.kind.TriggerFiring;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.type.Oids;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -25,6 +26,9 @@ import java.util.stream.Collectors;
 /// Encodes and decodes a [Relation]. Part of the disk format: the order of the fields never
 /// changes.
 final class RelationCodec {
+
+    private static final Set<Integer> TEXT_SEARCH_TYPES =
+            Set.of(Oids.TSVECTOR, Oids.TSQUERY, Oids.TSVECTOR_ARRAY, Oids.TSQUERY_ARRAY);
 
     /// The operator classes whose keys came with [Feature#MORE_KEY_TYPES].
     private static final Set<Integer> NEWER_OPERATOR_CLASSES =
@@ -155,7 +159,8 @@ final class RelationCodec {
     }
 
     private static void column(CatalogFieldWriter to, Column column) {
-        to.number(column.number())
+        to.uses(Feature.TEXT_SEARCH, TEXT_SEARCH_TYPES.contains(column.type()))
+                .number(column.number())
                 .text(column.name())
                 .number(column.type())
                 .number(column.typmod())
@@ -222,8 +227,15 @@ final class RelationCodec {
                 from.flag());
     }
 
+    private static boolean isTextSearchKey(int type) {
+        return TEXT_SEARCH_TYPES.contains(type)
+                || type == Oids.REGCONFIG
+                || type == Oids.REGDICTIONARY;
+    }
+
     private static void part(CatalogFieldWriter to, Part part) {
         to.uses(Feature.MORE_KEY_TYPES, NEWER_OPERATOR_CLASSES.contains(part.operatorClass()))
+                .uses(Feature.TEXT_SEARCH, isTextSearchKey(part.type()))
                 .number(part.column())
                 .optional(part.expression())
                 .number(part.type())

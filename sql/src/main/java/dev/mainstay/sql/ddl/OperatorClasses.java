@@ -101,6 +101,8 @@ final class OperatorClasses {
                         case Oids.REGCLASS,
                                 Oids.REGTYPE,
                                 Oids.REGPROC,
+                                Oids.REGCONFIG,
+                                Oids.REGDICTIONARY,
                                 Oids.REGROLE,
                                 Oids.REGNAMESPACE ->
                                 Oids.OID;

@@ -10,6 +10,7 @@ import dev.mainstay.sql.function.extension.DigestFunctions;
 import dev.mainstay.sql.function.extension.UuidFunctions;
 import dev.mainstay.sql.function.format.FormatFunctions;
 import dev.mainstay.sql.function.json.JsonFunctions;
+import dev.mainstay.sql.function.search.TextSearchFunctions;
 import dev.mainstay.sql.function.session.LockFunctions;
 import dev.mainstay.sql.function.session.SequenceFunctions;
 import dev.mainstay.sql.function.session.SessionFunctions;
@@ -35,6 +36,7 @@ public final class FunctionLibrary implements Builtins.Library {
         ScalarFunctions.register(builtins);
         SequenceFunctions.register(builtins);
         SessionFunctions.register(builtins);
+        TextSearchFunctions.register(builtins);
         TimeFunctions.register(builtins);
     }
 }

@@ -17,6 +17,8 @@ import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.RangeCodec;
 import dev.mainstay.sql.type.RowId;
 import dev.mainstay.sql.type.TimeTz;
+import dev.mainstay.sql.type.TsQuery;
+import dev.mainstay.sql.type.TsVector;
 import dev.mainstay.sql.type.Types;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
@@ -86,6 +88,8 @@ public interface KeyEncoder {
             case Oids.XID8, Oids.PG_LSN, Oids.MACADDR, Oids.MACADDR8 ->
                     (sink, value) -> sink.int8((Long) value);
             case Oids.JSONB -> (sink, value) -> JsonbKeys.write(sink, (Json) value);
+            case Oids.TSVECTOR -> (sink, value) -> sink.raw(((TsVector) value).sortKey());
+            case Oids.TSQUERY -> (sink, value) -> sink.raw(((TsQuery) value).sortKey());
             case Oids.INET, Oids.CIDR -> (sink, value) -> inet(sink, (Inet) value);
             case Oids.BIT, Oids.VARBIT -> (sink, value) -> text(sink, value.toString());
             case Oids.FLOAT4 -> (sink, value) -> sink.int4(ordered((Float) value));
@@ -115,6 +119,8 @@ public interface KeyEncoder {
                     Oids.REGTYPE,
                     Oids.REGPROC,
                     Oids.REGPROCEDURE,
+                    Oids.REGCONFIG,
+                    Oids.REGDICTIONARY,
                     Oids.REGROLE,
                     Oids.REGNAMESPACE ->
                     (sink, value) -> sink.int4((int) (long) (Long) value);

@@ -52,6 +52,9 @@ public enum Feature {
     /// Publications, replica identities, slots for `pgoutput`, and subscriptions.
     LOGICAL_REPLICATION(3, "logical replication"),
 
+    /// Columns and index keys of the text search types; text search configurations and
+    /// dictionaries.
+    TEXT_SEARCH(3, "text search"),
     /// The rows of dropped, truncated and rewritten tables are kept as long as other history.
     RETAINED_RANGES(3, "keeping the rows of dropped tables"),
 

@@ -32,6 +32,8 @@ public final class ValueSize {
             case PgArray array -> OTHER + of(array.elements());
             case PgRecord row -> OTHER + of(row.fields());
             case Json json -> ofJson(json);
+            case TsVector vector -> 2 * OTHER + vector.bytes().length + 8L * vector.size();
+            case TsQuery query -> (long) OTHER * query.nodes().size() + query.encode().length;
             default -> OTHER;
         };
     }

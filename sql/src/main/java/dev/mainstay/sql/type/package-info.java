@@ -33,6 +33,7 @@
 /// | uuid | `java.util.UUID` |
 /// | jsonb | [Json] |
 /// | jsonpath | `json.path.JsonPath` |
+/// | tsvector, tsquery | [TsVector], [TsQuery] |
 /// | arrays, int2vector, oidvector | [PgArray] |
 /// | record, composite types | [PgRecord] |
 /// | pg_snapshot, txid_snapshot | [PgSnapshot] |

@@ -4,6 +4,8 @@ import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.TsQuery;
+import dev.mainstay.sql.type.TsVector;
 import dev.mainstay.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,6 +51,8 @@ final class InternedObjects {
         return switch (value) {
             case Numeric _ -> Types.get(Oids.NUMERIC);
             case Json _ -> Types.get(Oids.JSONB);
+            case TsVector _ -> Types.get(Oids.TSVECTOR);
+            case TsQuery _ -> Types.get(Oids.TSQUERY);
             default -> null;
         };
     }
