@@ -93,7 +93,8 @@ final class RangeTable {
                 types,
                 typmods,
                 isInFrom,
-                past);
+                past,
+                null);
     }
 
     static NamespaceItem view(QueryScope scope, Relation view, @Nullable Alias alias) {

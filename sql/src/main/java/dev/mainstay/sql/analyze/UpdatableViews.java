@@ -127,7 +127,11 @@ final class UpdatableViews {
         // Analyze a second copy, because planning changes subqueries in place.
         var again = isCascaded || option != null ? ViewExpander.open(analysis, view).where : null;
         if (again != null) {
-            checks.add(new ViewCheck(view.name(), replace(again, source, 0, below.columns())));
+            checks.add(
+                    new ViewCheck(
+                            Query.CheckKind.VIEW,
+                            view.name(),
+                            replace(again, source, 0, below.columns())));
         }
         return new ResolvedView(below.base(), entry, columns, conditions, isBarrier, inner, checks);
     }

@@ -158,6 +158,7 @@ public final class NewestCatalog {
                 table.version(),
                 rules.references(),
                 rules.triggers(),
-                table.replicaIdentity());
+                table.replicaIdentity(),
+                table.rowSecurity());
     }
 }

@@ -297,7 +297,8 @@ public final class PastCatalog {
                 r.version(),
                 r.references(),
                 r.triggers(),
-                r.replicaIdentity());
+                r.replicaIdentity(),
+                r.rowSecurity());
     }
 
     private static UserType withOwner(UserType t, int owner) {

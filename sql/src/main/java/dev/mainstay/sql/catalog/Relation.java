@@ -53,7 +53,8 @@ public record Relation(
         long version,
         List<Reference> references,
         List<Trigger> triggers,
-        ReplicaIdentity replicaIdentity)
+        ReplicaIdentity replicaIdentity,
+        RowSecurity rowSecurity)
         implements CatalogObject {
 
     /// Creates a relation without triggers, and with the default replica identity.
@@ -98,7 +99,8 @@ public record Relation(
                 version,
                 references,
                 List.of(),
-                ReplicaIdentity.DEFAULT);
+                ReplicaIdentity.DEFAULT,
+                RowSecurity.NONE);
     }
 
     /// A trigger of the relation.

@@ -68,7 +68,13 @@ final class RelationCodec {
                 .since(Feature.LOGICAL_REPLICATION)
                 .optional(
                         identity.equals(ReplicaIdentity.DEFAULT) ? null : identity,
-                        RelationCodec::identity);
+                        RelationCodec::identity)
+                .since(Feature.ROW_SECURITY)
+                .optional(
+                        relation.rowSecurity().equals(RowSecurity.NONE)
+                                ? null
+                                : relation.rowSecurity(),
+                        RowSecurity::write);
     }
 
     static Relation read(CatalogFieldReader from) {
@@ -94,7 +100,8 @@ final class RelationCodec {
                 from.list(RelationCodec::reference),
                 from.list(RelationCodec::trigger),
                 Objects.requireNonNullElse(
-                        from.optional(RelationCodec::identity), ReplicaIdentity.DEFAULT));
+                        from.optional(RelationCodec::identity), ReplicaIdentity.DEFAULT),
+                Objects.requireNonNullElse(from.optional(RowSecurity::read), RowSecurity.NONE));
     }
 
     private static void identity(CatalogFieldWriter to, ReplicaIdentity identity) {

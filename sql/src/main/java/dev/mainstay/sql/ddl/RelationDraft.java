@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Relation.Sequence;
 import dev.mainstay.sql.catalog.Relation.Trigger;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
+import dev.mainstay.sql.catalog.RowSecurity;
 import dev.mainstay.sql.kind.RelationKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -39,6 +40,7 @@ final class RelationDraft {
     boolean isPopulated = true;
     Map<String, String> options = new LinkedHashMap<>();
     ReplicaIdentity replicaIdentity = ReplicaIdentity.DEFAULT;
+    RowSecurity rowSecurity = RowSecurity.NONE;
     private final long version;
 
     /// Starts a new relation.
@@ -72,6 +74,7 @@ final class RelationDraft {
         isPopulated = relation.isPopulated();
         options.putAll(relation.options());
         replicaIdentity = relation.replicaIdentity();
+        rowSecurity = relation.rowSecurity();
         version = relation.version();
     }
 
@@ -97,7 +100,8 @@ final class RelationDraft {
                 version + 1,
                 List.copyOf(references),
                 List.copyOf(triggers),
-                replicaIdentity);
+                replicaIdentity,
+                rowSecurity);
     }
 
     @Nullable Column column(String wanted) {

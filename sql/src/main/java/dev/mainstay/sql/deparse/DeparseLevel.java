@@ -63,7 +63,15 @@ final class DeparseLevel {
         for (var alias : aliases) {
             query.range.add(
                     new RangeEntry.Table(
-                            relation.oid(), false, alias, columns, types, typmods, true, null));
+                            relation.oid(),
+                            false,
+                            alias,
+                            columns,
+                            types,
+                            typmods,
+                            true,
+                            null,
+                            null));
         }
         return new DeparseLevel(names, query, null, List.of());
     }

@@ -32,6 +32,9 @@ final class Clause {
     /// The equivalence class that the condition was derived from, or null.
     final @Nullable EquivalenceClass source;
 
+    /// Whether the condition comes from row level security: see [PolicyConditions].
+    boolean isPolicy;
+
     Clause(
             QueryLevel level,
             Expr expression,

@@ -41,7 +41,8 @@ final class FastPath {
     static Plan.@Nullable Statement plan(Query query, PlanContext context) {
         if (!isPlain(query)
                 || !(query.range.getFirst() instanceof RangeEntry.Table entry)
-                || query.where == null) {
+                || query.where == null
+                || !PolicyConditions.written(entry, context.catalog()).isEmpty()) {
             return null;
         }
         var table = entry.descriptor(context.catalog());

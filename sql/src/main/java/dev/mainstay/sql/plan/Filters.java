@@ -3,6 +3,7 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.SecurityBarriers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,25 +19,38 @@ final class Filters {
     /// A function with a lower COST is as cheap as a condition of built-in operators.
     private static final double COSTLY_MIN = 10;
 
+    /// The rank of a condition of row level security.
+    private static final double POLICY = -1;
+
     private record Ranked(Expr condition, double rank) {}
 
     private Filters() {}
 
     /// Returns the AND of the conditions, or null if there are none. Cheap conditions come first,
     /// then user-defined functions by their COST, then correlated subqueries. Conditions of equal
-    /// rank keep the written order.
+    /// rank keep the written order. Only leakproof conditions precede those of a policy.
     static @Nullable Expr of(List<Clause> clauses, SlotResolver resolver, CatalogView catalog) {
         if (clauses.isEmpty()) {
             return null;
         }
         var ranked = new ArrayList<Ranked>(clauses.size());
+        boolean hasPolicy = clauses.stream().anyMatch(clause -> clause.isPolicy);
         for (var clause : clauses) {
-            ranked.add(
-                    new Ranked(
-                            resolver.apply(clause.expression), rank(clause.expression, catalog)));
+            double rank =
+                    clause.isPolicy
+                            ? POLICY
+                            : hasPolicy && isHarmless(clause.expression)
+                                    ? POLICY - 1
+                                    : rank(clause.expression, catalog);
+            ranked.add(new Ranked(resolver.apply(clause.expression), rank));
         }
         ranked.sort(Comparator.comparingDouble(Ranked::rank));
         return Simplifier.conjunction(ranked.stream().map(Ranked::condition).toList());
+    }
+
+    private static boolean isHarmless(Expr condition) {
+        return SecurityBarriers.isSafeBeforeBarrier(condition)
+                && !ExprTree.contains(condition, Costs::isExpensive);
     }
 
     /// Returns the rank of the expression's most costly part.

@@ -128,7 +128,7 @@ final class FromPlanner {
 
     private void use(JoinTree tree) {
         switch (tree) {
-            case JoinTree.Leaf _ -> {}
+            case JoinTree.Leaf(int entry) -> level.policies.of(entry).forEach(this::useInCondition);
             case JoinTree.Inner inner -> {
                 inner.items().forEach(this::use);
                 JoinTree.parts(inner.conditions()).forEach(this::useInCondition);

@@ -68,7 +68,10 @@ final class JoinGraph {
 
     private Part visit(JoinTree tree, int region, boolean isNullable) {
         return switch (tree) {
-            case JoinTree.Leaf leaf -> new Part(level.bits(leaf.entry()), 0);
+            case JoinTree.Leaf(int entry) -> {
+                addPolicies(entry, isNullable);
+                yield new Part(level.bits(entry), 0);
+            }
             case JoinTree.Inner inner -> {
                 long all = 0;
                 long tied = 0;
@@ -85,6 +88,20 @@ final class JoinGraph {
             }
             case JoinTree.Outer outer -> outer(outer, region, isNullable);
         };
+    }
+
+    private void addPolicies(int entry, boolean isNullable) {
+        for (var condition : level.policies.of(entry)) {
+            if (!isNullable
+                    && level.bits(condition) == 0
+                    && !VolatilityCheck.isVolatile(condition)) {
+                oneTimeFilters.add(condition);
+            } else {
+                var clause = new Clause(level, condition, level.bits(entry), 0, 0, null);
+                clause.isPolicy = true;
+                filters.computeIfAbsent(clause.tables, _ -> new ArrayList<>()).add(clause);
+            }
+        }
     }
 
     private Part outer(JoinTree.Outer tree, int region, boolean isNullable) {

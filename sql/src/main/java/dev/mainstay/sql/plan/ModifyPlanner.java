@@ -37,6 +37,15 @@ final class ModifyPlanner {
     PlanDraft plan() {
         new CtePlanner(level.scope).plan();
         var source = new FromPlanner(level);
+        for (var check : query.viewChecks) {
+            var preparer =
+                    check.kind() == Query.CheckKind.VIEW
+                            ? source.preparer
+                            : level.policies.preprocessor(entry);
+            var stored =
+                    new ReturningResolver(RowLayout.EMPTY).apply(preparer.apply(check.condition()));
+            viewChecks.add(new Query.ViewCheck(check.kind(), check.name(), stored));
+        }
         if (query.command == Query.Command.MERGE) {
             return new PlanDraft(merge(source), RowLayout.EMPTY, List.of());
         }
@@ -44,11 +53,7 @@ final class ModifyPlanner {
         for (var target : query.returning) {
             returning.add(source.preparer.apply(written(target.expression())));
         }
-        for (var check : query.viewChecks) {
-            var condition = source.preparer.apply(check.condition());
-            var stored = new ReturningResolver(RowLayout.EMPTY).apply(condition);
-            viewChecks.add(new Query.ViewCheck(check.view(), stored));
-        }
+
         var plan =
                 query.command == Query.Command.INSERT
                         ? insert(source, returning)
@@ -191,7 +196,7 @@ final class ModifyPlanner {
                 new int[0],
                 List.of(),
                 rows.layout().indexOf(RowLockPlanner.key(entry)),
-                RowRuleReader.read(table, level.planning.context),
+                RowRuleReader.read(table, level.planning.context).with(viewChecks),
                 source.recheck(rows),
                 null,
                 List.of(),

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the paths that read `a = 1 OR b = 2` by one index scan for each branch. PostgreSQL's
@@ -135,7 +136,13 @@ final class OrPaths {
         columns.add(RowLockPlanner.key(table.entry));
         var keyed = List.copyOf(columns);
         var repeated =
-                others.stream().filter(OrPaths::isSmall).limit(CONDITIONS_TRIED_MAX).toList();
+                Stream.concat(
+                                // No branch may see a row before the policies do.
+                                others.stream().filter(clause -> clause.isPolicy),
+                                others.stream()
+                                        .filter(clause -> !clause.isPolicy && isSmall(clause))
+                                        .limit(CONDITIONS_TRIED_MAX))
+                        .toList();
         var parts = new ArrayList<Path>();
         for (var branch : branches) {
             var part = branch(branch, repeated, keyed);

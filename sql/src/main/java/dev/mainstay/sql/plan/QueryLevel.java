@@ -52,6 +52,8 @@ final class QueryLevel {
 
     final SortOrders orders = new SortOrders();
 
+    final PolicyConditions policies = new PolicyConditions(this);
+
     /// The estimated number of distinct values in the columns of subqueries.
     final Map<Expr, Double> distinctValues = new HashMap<>();
 

@@ -124,7 +124,12 @@ final class RecheckPlanner {
                 if (witness != null) {
                     filters.addFirst(new Expr.NullTest(witness, true, false, 0));
                 }
-                yield Recheck.Join.inner(List.of(), condition(filters));
+                var policies = level.policies.of(entry);
+                var visible =
+                        policies.isEmpty()
+                                ? List.<Recheck.Join>of()
+                                : List.of(Recheck.Join.inner(List.of(), condition(policies)));
+                yield Recheck.Join.inner(visible, condition(filters));
             }
             case JoinTree.Inner inner -> inner(inner.items(), inner.conditions(), filters);
             case JoinTree.Outer outer when outer.kind() == JoinKind.SEMI ->

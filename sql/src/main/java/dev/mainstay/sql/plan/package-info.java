@@ -22,7 +22,7 @@
 /// - State: [PlanContext], [PlannerState], [NameScope], [PlanDraft].
 /// - Expressions: [Simplifier], [OrFactoring], [ImplicitConversion], [VolatilityCheck],
 ///   [Strictness], [PredicateImplication], [OperatorFamilies], [QueryWalk], [TableReferences],
-///   [Filters].
+///   [Filters], [PolicyConditions].
 /// - Subqueries: [SubPlanPlanner], [CtePlanner], [SetOperationPlanner], [Pushdown],
 ///   [PushedCondition], [LateralChecks], [Expansion], [SubqueryPaths], [ExistsAsIn].
 /// - Parameters and SQL functions: [ParameterSensitivity], [FunctionInlining].

@@ -97,8 +97,24 @@ public final class Query {
     /// The views between [#writtenView] and the table, outermost first.
     public final List<InnerView> innerViews = new ArrayList<>();
 
-    /// The condition that a view's WITH CHECK OPTION puts on each row written through the view.
-    public record ViewCheck(String view, Expr condition) {}
+    /// A condition on each row that the statement writes (PostgreSQL's `WithCheckOption`).
+    ///
+    /// @param name the view's or the restrictive policy's name; empty for the permissive policies
+    public record ViewCheck(CheckKind kind, String name, Expr condition) {}
+
+    /// What a [ViewCheck] enforces. All kinds but the first come from row level security, and call
+    /// the written table entry 1.
+    public enum CheckKind {
+        /// WITH CHECK OPTION of a view.
+        VIEW,
+        INSERTED_ROW,
+        UPDATED_ROW,
+        /// The existing row that ON CONFLICT is about to update.
+        CONFLICTING_ROW,
+        /// The existing row that MERGE is about to update.
+        MERGE_UPDATE,
+        MERGE_DELETE
+    }
 
     /// The checks, over columns of the written entry. Checks of inner views come first.
     public final List<ViewCheck> viewChecks = new ArrayList<>();

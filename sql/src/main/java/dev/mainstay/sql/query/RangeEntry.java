@@ -27,6 +27,9 @@ public sealed interface RangeEntry {
     ///
     /// @param relation 0 for a table of the past, so that no look-up finds today's in its place
     /// @param past the table of FOR SYSTEM_TIME AS OF, else null
+    /// @param policies the conditions of row level security, which a row must pass before any other
+    ///   condition may see it; null until they have been looked up. They call this table entry 1
+    ///   and refer to nothing else in the query, so walks and rewrites of the query skip them
     record Table(
             int relation,
             boolean isOnly,
@@ -35,8 +38,15 @@ public sealed interface RangeEntry {
             List<Integer> types,
             List<Integer> typmods,
             boolean isInFrom,
-            @Nullable PastTable past)
+            @Nullable PastTable past,
+            @Nullable List<Expr> policies)
             implements RangeEntry {
+
+        public Table withPolicies(List<Expr> conditions) {
+            return new Table(
+                    relation, isOnly, alias, columns, types, typmods, isInFrom, past, conditions);
+        }
+
         /// Returns the table's descriptor, or null if the catalog has none.
         public @Nullable Relation descriptor(CatalogView catalog) {
             return past == null ? catalog.relation(relation) : past.descriptor();

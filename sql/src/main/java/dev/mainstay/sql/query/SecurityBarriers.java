@@ -32,12 +32,19 @@ public final class SecurityBarriers {
     }
 
     private static boolean maySeeRow(Expr part) {
-        return part instanceof Expr.Var || part instanceof Expr.SubLink;
+        return part instanceof Expr.Var
+                || part instanceof Expr.Slot
+                || part instanceof Expr.SubLink;
     }
 
     private static boolean isLeakproof(Expr part) {
         return switch (part) {
-            case Expr.Var _, Expr.Bool _, Expr.NullTest _, Expr.BooleanTest _, Expr.Relabel _ ->
+            case Expr.Var _,
+                    Expr.Slot _,
+                    Expr.Bool _,
+                    Expr.NullTest _,
+                    Expr.BooleanTest _,
+                    Expr.Relabel _ ->
                     true;
             case Expr.OperatorCall call -> Leakproof.FUNCTIONS.contains(call.function());
             case Expr.ScalarArrayCall call -> Leakproof.FUNCTIONS.contains(call.function());

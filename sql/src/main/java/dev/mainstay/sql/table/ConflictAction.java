@@ -6,6 +6,8 @@ import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.Query.CheckKind;
+import dev.mainstay.sql.query.SecurityBarriers;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
@@ -25,6 +27,10 @@ final class ConflictAction {
     private final Evaluator[] values;
     private final @Nullable Evaluator condition;
 
+    /// PostgreSQL evaluates WHERE before the policies. Here only a WHERE that cannot leak the
+    /// existing row comes first.
+    private final boolean isConditionLeakproof;
+
     ConflictAction(Plan.Conflict plan, TableWriter writer, Execution execution) {
         this.plan = plan;
         this.writer = writer;
@@ -35,6 +41,8 @@ final class ConflictAction {
                         : RowLockMode.REWRITE;
         lock = plan.isUpdate() ? strength : null;
         values = LargeValues.compile(plan.values(), execution);
+        isConditionLeakproof =
+                plan.condition() == null || SecurityBarriers.isSafeBeforeBarrier(plan.condition());
         condition =
                 plan.condition() == null ? null : LargeValues.compile(plan.condition(), execution);
     }
@@ -104,8 +112,14 @@ final class ConflictAction {
         transaction.readSet().expectRevision(key, row.revision());
         @Nullable Object[] before =
                 writer.layout().decode(key, row.value(), row.offset(), transaction);
+        if (!isConditionLeakproof) {
+            writer.check(CheckKind.CONFLICTING_ROW, before);
+        }
         if (condition != null && !condition.isTrue(before, proposed)) {
             return null;
+        }
+        if (isConditionLeakproof) {
+            writer.check(CheckKind.CONFLICTING_ROW, before);
         }
         @Nullable Object[] now = before.clone();
         for (int i = 0; i < values.length; i++) {
@@ -114,7 +128,7 @@ final class ConflictAction {
         if (!writer.fireBeforeRow(TriggerEvent.UPDATE, key, before, now)) {
             return null;
         }
-        writer.complete(now);
+        writer.complete(CheckKind.UPDATED_ROW, now);
         writer.update(key, before, now);
         return now;
     }

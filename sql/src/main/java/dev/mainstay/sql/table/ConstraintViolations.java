@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TextSlices;
@@ -57,11 +58,25 @@ final class ConstraintViolations {
                 .about(schema(), table.name(), null, null, constraint.name());
     }
 
-    SqlException view(String view, @Nullable Object[] row) {
+    SqlException checkOption(Query.CheckKind kind, String name, @Nullable Object[] row) {
+        var policy =
+                " row violates row-level security policy"
+                        + (name.isEmpty() ? "" : " \"" + name + "\"");
+        return switch (kind) {
+            case VIEW ->
+                    new SqlException(
+                                    SqlState.WITH_CHECK_OPTION_VIOLATION,
+                                    "new row violates check option for view \"" + name + "\"")
+                            .withDetail(failingRow(row));
+            case INSERTED_ROW, UPDATED_ROW -> denied("new" + policy);
+            case CONFLICTING_ROW -> denied("new" + policy + " (USING expression)");
+            case MERGE_UPDATE, MERGE_DELETE -> denied("target" + policy + " (USING expression)");
+        };
+    }
+
+    private SqlException denied(String violation) {
         return new SqlException(
-                        SqlState.WITH_CHECK_OPTION_VIOLATION,
-                        "new row violates check option for view \"" + view + "\"")
-                .withDetail(failingRow(row));
+                SqlState.INSUFFICIENT_PRIVILEGE, violation + " for table \"" + table.name() + "\"");
     }
 
     SqlException duplicate(Relation.Index index, @Nullable Object[] values) {

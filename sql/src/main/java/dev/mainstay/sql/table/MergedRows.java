@@ -10,6 +10,7 @@ import dev.mainstay.sql.kind.LockWaitPolicy;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.Query.CheckKind;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.ArrayList;
@@ -146,23 +147,25 @@ final class MergedRows implements Rows {
                 if (!writer.fireBeforeRow(TriggerEvent.INSERT, null, added)) {
                     return false;
                 }
-                writer.complete(added);
+                writer.complete(CheckKind.INSERTED_ROW, added);
                 writer.insert(added);
             }
             case UPDATE -> {
                 var key = lock.key();
                 @Nullable Object[] before = lock.lockedRow();
+                writer.check(CheckKind.MERGE_UPDATE, before);
                 @Nullable Object[] now = before.clone();
                 fill(step, row, now);
                 if (!writer.fireBeforeRow(TriggerEvent.UPDATE, key, before, now)) {
                     return false;
                 }
-                writer.complete(now);
+                writer.complete(CheckKind.UPDATED_ROW, now);
                 writer.update(key, before, now);
             }
             case DELETE -> {
                 var key = lock.key();
                 @Nullable Object[] before = lock.lockedRow();
+                writer.check(CheckKind.MERGE_DELETE, before);
                 if (!writer.fireBeforeRow(TriggerEvent.DELETE, key, before, null)) {
                     return false;
                 }

@@ -9,6 +9,7 @@ import dev.mainstay.sql.kind.LockWaitPolicy;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.Query.CheckKind;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.List;
@@ -131,7 +132,7 @@ final class ModifiedRows implements Rows {
         if (!writer.fireBeforeRow(TriggerEvent.INSERT, null, row)) {
             return null;
         }
-        writer.complete(row);
+        writer.complete(CheckKind.INSERTED_ROW, row);
         if (conflict != null) {
             var clash = conflict.findConflict(row);
             if (clash != null) {
@@ -225,7 +226,7 @@ final class ModifiedRows implements Rows {
         if (!writer.fireBeforeRow(TriggerEvent.UPDATE, key, before, now)) {
             return null;
         }
-        writer.complete(now);
+        writer.complete(CheckKind.UPDATED_ROW, now);
         writer.update(key, before, now);
         return now;
     }

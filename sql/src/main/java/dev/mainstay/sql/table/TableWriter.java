@@ -8,6 +8,7 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.Query.CheckKind;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.Isolation;
@@ -52,7 +53,7 @@ final class TableWriter {
 
     private final List<ViewCheck> viewChecks = new ArrayList<>();
 
-    private record ViewCheck(String view, Evaluator condition) {}
+    private record ViewCheck(CheckKind kind, String name, Evaluator condition) {}
 
     private record Check(Relation.Constraint constraint, Evaluator condition) {}
 
@@ -95,7 +96,7 @@ final class TableWriter {
         addChecks(rules.checks(), execution);
         for (var check : rules.views()) {
             var condition = LargeValues.compile(check.condition(), execution);
-            viewChecks.add(new ViewCheck(check.view(), condition));
+            viewChecks.add(new ViewCheck(check.kind(), check.name(), condition));
         }
     }
 
@@ -166,6 +167,17 @@ final class TableWriter {
     /// Computes the generated columns, and checks the NOT NULL and CHECK constraints.
     void complete(@Nullable Object[] row) {
         generate(row);
+        checkConstraints(row);
+    }
+
+    /// Like [#complete], for a row of a user's statement, which must first pass the policies.
+    void complete(CheckKind kind, @Nullable Object[] row) {
+        generate(row);
+        check(kind, row);
+        checkConstraints(row);
+    }
+
+    private void checkConstraints(@Nullable Object[] row) {
         for (var column : layout.table().columns()) {
             if (column.isNotNull() && !column.isDropped() && row[column.number() - 1] == null) {
                 throw violations.notNull(column, row);
@@ -189,11 +201,11 @@ final class TableWriter {
         }
     }
 
-    /// Enforces WITH CHECK OPTION of the views through which the row was written.
-    private void checkViews(@Nullable Object[] row) {
+    /// Enforces WITH CHECK OPTION of the written views, or the policies of row level security.
+    void check(CheckKind kind, @Nullable Object[] row) {
         for (var check : viewChecks) {
-            if (!check.condition.isTrue(row, Evaluator.NO_ROW)) {
-                throw violations.view(check.view, row);
+            if (check.kind == kind && !check.condition.isTrue(row, Evaluator.NO_ROW)) {
+                throw violations.checkOption(kind, check.name, row);
             }
         }
     }
@@ -210,7 +222,7 @@ final class TableWriter {
         for (var index : invalid) {
             index.insert(key, row);
         }
-        checkViews(row);
+        check(CheckKind.VIEW, row);
         counts.add(Kind.INSERTED);
         inserted.incrementAndGet();
         foreignKeys.inserted(layout, row);
@@ -417,7 +429,7 @@ final class TableWriter {
         for (var index : invalid) {
             index.update(key, before, newKey, now);
         }
-        checkViews(now);
+        check(CheckKind.VIEW, now);
         foreignKeys.updated(layout, before, now);
         if (triggers != null) {
             triggers.wrote(key);

@@ -49,6 +49,9 @@ public enum Feature {
     /// site.
     PULLED_ENTRIES(3, "a cascading replica or a standby cluster"),
 
+    /// The policies of a table, and the switches of its row level security.
+    ROW_SECURITY(3, "row level security"),
+
     /// Publications, replica identities, slots for `pgoutput`, and subscriptions.
     LOGICAL_REPLICATION(3, "logical replication"),
 
