@@ -7,6 +7,7 @@ import dev.mainstay.sql.function.cluster.MemberFunctions;
 import dev.mainstay.sql.function.cluster.RecoveryFunctions;
 import dev.mainstay.sql.function.cluster.SlotFunctions;
 import dev.mainstay.sql.function.extension.DigestFunctions;
+import dev.mainstay.sql.function.extension.TrigramFunctions;
 import dev.mainstay.sql.function.extension.UuidFunctions;
 import dev.mainstay.sql.function.format.FormatFunctions;
 import dev.mainstay.sql.function.json.JsonFunctions;
@@ -26,6 +27,7 @@ public final class FunctionLibrary implements Builtins.Library {
         ChangeFunctions.register(builtins);
         ControlFunctions.register(builtins);
         DigestFunctions.register(builtins);
+        TrigramFunctions.register(builtins);
         UuidFunctions.register(builtins);
         FormatFunctions.register(builtins);
         JsonFunctions.register(builtins);

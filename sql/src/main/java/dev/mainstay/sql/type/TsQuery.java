@@ -40,18 +40,9 @@ public final class TsQuery {
             return weights == 0 || (weights >> TsVector.weight(position) & 1) != 0;
         }
 
-        /// Returns the checksum by which PostgreSQL sorts operands. It shifts to the left, but uses
-        /// the table of the CRC-32 that shifts to the right.
+        /// Returns the number by which operands sort, in descending order.
         public int checksum() {
-            int sum = -1;
-            for (byte b : utf8.bytes()) {
-                int entry = (sum >>> 24 ^ b) & 0xFF;
-                for (int bit = 0; bit < 8; bit++) {
-                    entry = entry >>> 1 ^ (-(entry & 1) & 0xEDB88320);
-                }
-                sum = entry ^ sum << 8;
-            }
-            return ~sum;
+            return LegacyCrc.of(utf8.bytes());
         }
     }
 

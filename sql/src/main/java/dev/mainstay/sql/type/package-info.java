@@ -5,7 +5,8 @@
 /// - Types: [PgType], [Types], [Oids], [TypeNames], and the registry [Codecs].
 /// - Codecs: the classes named `…Codec`. Those named `…Literal`, `…Text` and `…Writer` parse and
 ///   print for them, with [BinaryInput], [InputErrors] and [Ascii].
-/// - Operations on values: [Texts], [Floats], [NumericScale], [RangeOrder], [ValueIdentity].
+/// - Operations on values: [Texts], [Floats], [NumericScale], [RangeOrder], [ValueIdentity],
+///   [LegacyCrc].
 /// - Memory: [ValueLimit], [ValueSize], [TextSlices].
 /// - Values: the classes in the table below.
 ///

@@ -1,4 +1,6 @@
 /// Functions that come with an extension. See [dev.mainstay.sql.function.Extensions].
+///
+/// - `pg_trgm`: [TrigramFunctions], and [Trigrams], which indexes use too.
 @NullMarked
 package dev.mainstay.sql.function.extension;
 

@@ -10,8 +10,14 @@ final class CharSet {
     private final long low;
     private final long high;
     private final IntPredicate others;
+    private final int literal;
 
     private CharSet(long low, long high, IntPredicate others) {
+        this(low, high, others, -1);
+    }
+
+    private CharSet(long low, long high, IntPredicate others, int literal) {
+        this.literal = literal;
         this.low = low;
         this.high = high;
         this.others = others;
@@ -28,14 +34,24 @@ final class CharSet {
     }
 
     static CharSet of(int character) {
-        return of(c -> c == character);
+        return of(c -> c == character).withLiteral(character);
     }
 
     /// Returns the set of a character in upper and lower case.
     static CharSet ofAnyCase(int character) {
         int lower = Character.toLowerCase(character);
         int upper = Character.toUpperCase(character);
-        return of(c -> c == character || c == lower || c == upper);
+        var set = of(c -> c == character || c == lower || c == upper);
+        return Character.toLowerCase(upper) == lower ? set.withLiteral(character) : set;
+    }
+
+    private CharSet withLiteral(int character) {
+        return new CharSet(low, high, others, character);
+    }
+
+    /// Returns the only character of the set if case is ignored, or -1 if none is known.
+    int literal() {
+        return literal;
     }
 
     boolean contains(int c) {

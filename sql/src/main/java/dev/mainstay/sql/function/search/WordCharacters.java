@@ -1,0 +1,42 @@
+package dev.mainstay.sql.function.search;
+
+import dev.mainstay.sql.type.Ascii;
+
+/// The classes of characters that words consist of, as the GNU C library defines them for UTF-8.
+public final class WordCharacters {
+
+    private WordCharacters() {}
+
+    static boolean isAsciiLetter(int c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+    }
+
+    static boolean isDigit(int c) {
+        return c >= '0' && c <= '9';
+    }
+
+    static boolean isAsciiLetterOrDigit(int c) {
+        return isAsciiLetter(c) || isDigit(c);
+    }
+
+    /// Returns true for letters, and for the digits of other scripts.
+    static boolean isLetter(int c) {
+        return c < 0x80 ? isAsciiLetter(c) : Character.isAlphabetic(c) || Character.isDigit(c);
+    }
+
+    public static boolean isLetterOrDigit(int c) {
+        return isDigit(c) || isLetter(c);
+    }
+
+    /// Returns true for a combining character, which continues a word but cannot begin one.
+    static boolean isMark(int c) {
+        int type = c < 0x300 ? Character.UNASSIGNED : Character.getType(c);
+        return type == Character.NON_SPACING_MARK
+                || type == Character.ENCLOSING_MARK
+                || type == Character.COMBINING_SPACING_MARK;
+    }
+
+    static boolean isSpace(int c) {
+        return c < 0x80 ? Ascii.isSpace((char) c) : Character.isWhitespace(c);
+    }
+}
