@@ -23,6 +23,7 @@ import dev.mainstay.sql.service.StoredSqlDisplay;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -70,6 +71,12 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
     public String nodeTree(String sql, @Nullable Relation relation, boolean isPretty) {
         if (sql.equals(NO_NODE)) {
             return "";
+        }
+        if (relation != null
+                && relation.rowSecurity().policies().stream()
+                        .anyMatch(policy -> policy.conditions().contains(sql))) {
+            var query = Analyzer.forDefinitions(context()).readPolicyCondition(sql, relation);
+            return deparser(isPretty).expression(Objects.requireNonNull(query.where), relation);
         }
         if (sql.isEmpty() || QUERY.matcher(sql).lookingAt()) {
             throw notShown("input is a query, not an expression");

@@ -1,7 +1,8 @@
 package dev.mainstay.sql;
 
+import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.memory.BoundedCache;
-import dev.mainstay.sql.service.TableActivity;
+import dev.mainstay.sql.policy.PolicyChoices;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.type.Formats;
@@ -33,7 +34,12 @@ final class PlanCache {
             Formats formats,
             String planner) {}
 
-    private final BoundedCache<PlanKey, PlannedStatement> plans = new BoundedCache<>(BYTES_KEPT);
+    /// The key of a statement's further plans, for roles to which other policies apply than to the
+    /// role of its first plan.
+    private record Variant(PlanKey statement, List<PolicyChoices.Outcome> outcomes) {}
+
+    /// The plans by [PlanKey] or [Variant].
+    private final BoundedCache<Record, PlannedStatement> plans = new BoundedCache<>(BYTES_KEPT);
 
     /// Returns the cache key, or null if the plan must not be cached or is not worth it.
     static @Nullable PlanKey key(
@@ -52,19 +58,35 @@ final class PlanCache {
                 work.settings().limits().planner());
     }
 
-    @Nullable PlannedStatement find(PlanKey key, long epoch, TableActivity tables) {
+    @Nullable PlannedStatement find(PlanKey key, Env env) {
+        var found = current(key, env);
+        if (found == null || found.suitsRole(env)) {
+            return found;
+        }
+        var variant = current(new Variant(key, found.policies().outcomesFor(env)), env);
+        return variant != null && variant.suitsRole(env) ? variant : null;
+    }
+
+    private @Nullable PlannedStatement current(Record key, Env env) {
         var found = plans.get(key);
-        return found == null || found.catalogEpoch() != epoch || found.isOutdated(tables)
+        return found == null
+                        || found.catalogEpoch() != env.catalog().epoch()
+                        || found.isOutdated(env.engine().activity())
                 ? null
                 : found;
     }
 
     /// @param allocated the bytes allocated during planning, an upper bound of the plan's size
-    void keep(PlanKey key, PlannedStatement planned, long allocated) {
+    void keep(PlanKey key, PlannedStatement planned, long allocated, Env env) {
+        var first = planned.policies().choices().isEmpty() ? null : current(key, env);
+        Record place =
+                first == null || first.suitsRole(env)
+                        ? key
+                        : new Variant(key, first.policies().outcomesFor(env));
         if (allocated > 0 && allocated < MEASURED_BYTES_MIN) {
-            plans.put(key, planned, allocated + 2L * key.text().length());
+            plans.put(place, planned, allocated + 2L * key.text().length());
         } else {
-            plans.put(key, planned);
+            plans.put(place, planned);
         }
     }
 }

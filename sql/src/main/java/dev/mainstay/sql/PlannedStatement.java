@@ -2,7 +2,9 @@ package dev.mainstay.sql;
 
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.policy.PolicyChoices;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.service.TableActivity;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param accesses the table accesses whose privileges are checked at each execution
 /// @param schemas the schemas that it names, on which the user needs USAGE
 /// @param routines the inlined functions, on which the user needs EXECUTE
+/// @param policies decides for which roles the plan is right
 /// @param made when it was planned, by `System.nanoTime`
 /// @param past not null if the statement has FOR SYSTEM_TIME, so that this plan only describes it
 record PlannedStatement(
@@ -39,6 +42,7 @@ record PlannedStatement(
         List<Integer> schemas,
         List<Integer> routines,
         ReadProof proof,
+        PolicyChoices policies,
         long made,
         @Nullable Analysis past)
         implements Prepared {
@@ -54,6 +58,7 @@ record PlannedStatement(
             SqlException failure,
             List<Integer> parameterTypes,
             List<ResultColumn> columns,
+            PolicyChoices policies,
             long epoch) {
         var plan =
                 new Plan.Statement(
@@ -70,6 +75,7 @@ record PlannedStatement(
                 List.of(),
                 List.of(),
                 ReadProof.FIRST,
+                policies,
                 0,
                 null);
     }
@@ -107,6 +113,11 @@ record PlannedStatement(
                     case "force_generic_plan" -> false;
                     default -> isSensitive;
                 };
+    }
+
+    @Override
+    public boolean suitsRole(Env env) {
+        return policies.holdFor(env);
     }
 
     @Override

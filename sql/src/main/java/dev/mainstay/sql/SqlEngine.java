@@ -39,6 +39,7 @@ import dev.mainstay.sql.plan.Planner;
 import dev.mainstay.sql.plan.explain.Explain;
 import dev.mainstay.sql.plan.explain.ExplainOptions;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.policy.PolicyRewrite;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.sequence.SequenceAllocator;
@@ -182,16 +183,12 @@ public final class SqlEngine implements Engine {
             @Nullable VariableResolver variables,
             StatementContext work) {
         var key = variables == null ? PlanCache.key(source, types, work) : null;
-        var known =
-                key == null
-                        ? null
-                        : plans.find(
-                                key, work.env().catalog().epoch(), work.env().engine().activity());
+        var known = key == null ? null : plans.find(key, work.env());
         if (known == null) {
             long before = HeapUser.allocatedByThread();
             known = planner.plan(source, types, variables, work);
             if (key != null && known.past() == null) {
-                plans.keep(key, known, HeapUser.allocatedByThread() - before);
+                plans.keep(key, known, HeapUser.allocatedByThread() - before, work.env());
             }
         }
         return known;
@@ -390,7 +387,13 @@ public final class SqlEngine implements Engine {
     /// Runs the query inside a DDL statement. The statement restarts if it had to wait for a table.
     private Rows run(Query query, Execution execution, StatementContext work) {
         var catalog = work.env().catalog();
-        var locks = StatementLocks.of(AccessControl.accesses(query, catalog), catalog);
+        var policies = new PolicyRewrite(work.env());
+        policies.apply(query);
+        AccessControl.check(
+                catalog, work.env().session().backend().currentRole(), policies.accesses());
+        var accesses = new ArrayList<>(AccessControl.accesses(query, catalog));
+        accesses.addAll(policies.accesses());
+        var locks = StatementLocks.of(accesses, catalog);
         if (!locks.take(work.transaction(), true) || work.transaction().tables().renewView()) {
             throw new CatalogChangedException();
         }

@@ -13,6 +13,7 @@ import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.plan.ParameterSensitivity;
 import dev.mainstay.sql.plan.Planner;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.policy.PolicyRewrite;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.routine.SqlFunctionInliner;
 import dev.mainstay.sql.session.Engine.StatementContext;
@@ -37,7 +38,8 @@ final class StatementPlanner {
         this.tables = tables;
     }
 
-    /// Makes the generic plan, which suits all parameter values and all roles.
+    /// Makes the generic plan, which suits all parameter values, and all roles to which the same
+    /// policies apply.
     PlannedStatement plan(
             StatementSource source,
             List<Integer> types,
@@ -95,10 +97,13 @@ final class StatementPlanner {
         var accesses = new ArrayList<>(AccessControl.accesses(query, catalog));
         var inliner = new SqlFunctionInliner(catalog, env.formats());
         var context = new SessionPlanContext(env, tables, inliner, new Object[0]);
+        var policies = new PolicyRewrite(env);
         try {
             inliner.expandFrom(query);
+            policies.apply(query);
             var plan = Planner.plan(query, context);
             accesses.addAll(inliner.accesses());
+            accesses.addAll(policies.accesses());
             schemas.addAll(inliner.schemas());
             boolean hasParameters = !parameterTypes.isEmpty();
             return new PlannedStatement(
@@ -114,6 +119,7 @@ final class StatementPlanner {
                     List.copyOf(schemas),
                     List.copyOf(inliner.routines()),
                     StrictReadExemptions.needed(statement, query, plan, catalog),
+                    policies.choices(),
                     System.nanoTime(),
                     past);
         } catch (SqlException e) {
@@ -123,7 +129,7 @@ final class StatementPlanner {
             }
             // An error such as 1/0, which PostgreSQL reports only at Bind.
             return PlannedStatement.failed(
-                    query.command, e, parameterTypes, columns, catalog.epoch());
+                    query.command, e, parameterTypes, columns, policies.choices(), catalog.epoch());
         }
     }
 
@@ -158,6 +164,12 @@ final class StatementPlanner {
             PlannedStatement described, @Nullable Object[] arguments, StatementContext work) {
         var planned = atItsPoints(described, arguments, work);
         var env = work.env();
+        if (!planned.suitsRole(env)) {
+            throw new SqlException(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "row-level security policies changed after the statement was bound")
+                    .withHint("Set the role and row_security before Bind.");
+        }
         check(planned.schemas(), planned.routines(), env);
         AccessControl.check(
                 env.catalog(), env.session().backend().currentRole(), planned.accesses());

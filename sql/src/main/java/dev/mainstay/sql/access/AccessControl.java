@@ -53,7 +53,7 @@ public final class AccessControl {
         return TableUses.of(query, view -> isSecurityInvoker(view, catalog));
     }
 
-    private static boolean isSecurityInvoker(int view, CatalogView catalog) {
+    public static boolean isSecurityInvoker(int view, CatalogView catalog) {
         var relation = catalog.relation(view);
         return relation != null && relation.isOn("security_invoker");
     }
@@ -208,7 +208,7 @@ public final class AccessControl {
     public static boolean mayRead(
             CatalogView catalog, int user, Relation table, List<Integer> columns) {
         var role = catalog.role(user);
-        if (role == null) {
+        if (role == null || TablePolicies.isActive(catalog, user, table)) {
             return false;
         }
         var control = new AccessControl(catalog, role);

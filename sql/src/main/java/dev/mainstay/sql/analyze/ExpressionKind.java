@@ -11,6 +11,7 @@ enum ExpressionKind {
     FROM_SUBSELECT("sub-SELECT in FROM", Allowed.NOTHING),
     FROM_FUNCTION("function in FROM", "functions in FROM", null, Allowed.SETS),
     WHERE("WHERE", Allowed.NOTHING),
+    POLICY("POLICY", "policy expressions", null, Allowed.NOTHING),
     HAVING("HAVING", Allowed.AGGREGATES),
     FILTER("FILTER", Allowed.NOTHING),
     WINDOW_PARTITION("window PARTITION BY", "window definitions", null, Allowed.NOT_WINDOWS),

@@ -9,6 +9,7 @@ import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -107,6 +108,14 @@ final class StoredExpressionAnalyzer {
         }
         var condition = ExpressionAnalyzer.analyze(scope, written, ExpressionKind.TRIGGER_WHEN);
         return analysis.coercions.toBoolean(condition, "WHEN");
+    }
+
+    static Query policyCondition(AnalysisState analysis, Relation table, Expression written) {
+        var scope = new QueryScope(analysis, null);
+        scope.namespace.add(RangeTable.table(scope, table, false, null, false));
+        scope.query.where =
+                ExpressionAnalyzer.condition(scope, written, ExpressionKind.POLICY, "POLICY");
+        return scope.query;
     }
 
     /// Analyzes a parsed expression, and keeps its locations.

@@ -90,7 +90,7 @@ final class UpdatableViews {
     private ResolvedView open(Relation view, int entry, boolean isChecked) {
         var option = view.options().get("check_option");
         boolean isCascaded = isChecked || "cascaded".equalsIgnoreCase(option);
-        var query = ViewExpander.open(analysis, view);
+        var query = definition(view);
         var obstacle = whyNotUpdatable(query);
         if (obstacle != null) {
             throw notUpdatable(view, obstacle);
@@ -125,7 +125,7 @@ final class UpdatableViews {
         }
         var checks = new ArrayList<>(below.checks());
         // Analyze a second copy, because planning changes subqueries in place.
-        var again = isCascaded || option != null ? ViewExpander.open(analysis, view).where : null;
+        var again = isCascaded || option != null ? definition(view).where : null;
         if (again != null) {
             checks.add(
                     new ViewCheck(
@@ -134,6 +134,21 @@ final class UpdatableViews {
                             replace(again, source, 0, below.columns())));
         }
         return new ResolvedView(below.base(), entry, columns, conditions, isBarrier, inner, checks);
+    }
+
+    /// Analyzes a view whose expressions move into the writing statement. Their subqueries keep the
+    /// rights of the view's owner.
+    private Query definition(Relation view) {
+        var query = ViewExpander.open(analysis, view);
+        QueryTree.each(query, expression -> markSubqueries(expression, view.oid()));
+        return query;
+    }
+
+    private static void markSubqueries(Expr expression, int view) {
+        if (expression instanceof Expr.SubLink link) {
+            link.query().definedBy = view;
+        }
+        ExprTree.each(expression, child -> markSubqueries(child, view));
     }
 
     /// Adds a condition to the conditions of a view, behind its security barrier if it has one.

@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.Expression.CollateClause;
 import dev.mainstay.sql.ast.TableElement.ColumnDef;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.kind.PolicyCommand;
 import dev.mainstay.sql.kind.TriggerEvent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -152,6 +153,28 @@ public sealed interface ObjectStmt extends Statement {
 
     /// RETURN, in the body of a SQL function only.
     record ReturnStmt(Expression returnval) implements ObjectStmt {}
+
+    /// CREATE POLICY.
+    ///
+    /// @param roles empty for PUBLIC
+    record CreatePolicyStmt(
+            String name,
+            RangeVar table,
+            PolicyCommand command,
+            boolean permissive,
+            List<RoleSpec> roles,
+            @Nullable Expression qual,
+            @Nullable Expression withCheck)
+            implements ObjectStmt {}
+
+    /// ALTER POLICY. What is empty or null stays as it is.
+    record AlterPolicyStmt(
+            String name,
+            RangeVar table,
+            List<RoleSpec> roles,
+            @Nullable Expression qual,
+            @Nullable Expression withCheck)
+            implements ObjectStmt {}
 
     /// CREATE TRIGGER.
     ///

@@ -41,6 +41,7 @@ public final class BuiltInObjects {
     public static final int CLASS_ROLE = 1260;
     public static final int CLASS_CONSTRAINT = 2606;
     public static final int CLASS_TRIGGER = 2620;
+    public static final int CLASS_POLICY = 3256;
     public static final int CLASS_DATABASE = 1262;
     public static final int CLASS_PROCEDURE = 1255;
     public static final int CLASS_EXTENSION = 3079;

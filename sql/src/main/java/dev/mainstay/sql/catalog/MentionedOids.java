@@ -73,6 +73,7 @@ final class MentionedOids {
             add(constraint.oid(), constraint.index(), key == null ? 0 : key.table());
         }
         relation.triggers().forEach(trigger -> add(trigger.oid(), trigger.function()));
+        relation.rowSecurity().policies().forEach(policy -> add(policy.oid()));
         if (relation.definition() != null) {
             add(DerivedOids.rule(relation.oid()));
         }
@@ -91,6 +92,7 @@ final class MentionedOids {
         relation.columns().forEach(column -> texts.add(column.defaultText()));
         relation.constraints().forEach(constraint -> texts.add(constraint.expression()));
         relation.triggers().forEach(trigger -> texts.add(trigger.condition()));
+        relation.rowSecurity().policies().forEach(policy -> texts.addAll(policy.conditions()));
         for (var index : relation.indexes()) {
             texts.add(index.predicate());
             index.parts().forEach(part -> texts.add(part.expression()));

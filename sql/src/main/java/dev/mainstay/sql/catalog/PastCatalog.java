@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// that such an object had, so that a dump brings them back.
 public final class PastCatalog {
 
+    private static final String DROPPED = "dropped tables";
+
     private final CatalogSnapshot then;
     private final CatalogSnapshot today;
     private final ReadView view;
@@ -39,6 +41,11 @@ public final class PastCatalog {
 
     /// The views and functions that are defined differently today, or use one that is.
     private final Set<Integer> redefined = new HashSet<>();
+
+    /// The last descriptor of each relation that has been dropped since.
+    private final Map<Integer, Relation> dropped = new HashMap<>();
+
+    private record Dropped(Map<Integer, Relation> relations) {}
 
     private PastCatalog(CatalogSnapshot then, CatalogSnapshot today, ReadView view) {
         this.then = then;
@@ -85,6 +92,20 @@ public final class PastCatalog {
                 : today.namespace(now.namespace());
     }
 
+    /// Returns the descriptor whose policies guard a table of any catalog: today's, or the last one
+    /// of a dropped table.
+    public static Relation latest(CatalogView catalog, Relation table) {
+        if (catalog.pastRevision() == 0) {
+            return table;
+        }
+        var now = present(catalog).relation(table.oid());
+        return now != null
+                ? now
+                : Objects.requireNonNull(
+                        ((Dropped) Objects.requireNonNull(catalog.derived().get(DROPPED)))
+                                .relations.get(table.oid()));
+    }
+
     /// Returns the catalog whose roles and rights a past catalog has.
     public static CatalogView present(CatalogView catalog) {
         return ((CatalogSnapshot) catalog).present();
@@ -100,8 +121,9 @@ public final class PastCatalog {
             }
         }
         var seen = then.with(shown.keySet(), shown::get, SessionCatalog.newEpoch());
-        return seen.with(enforced.keySet(), enforced::get, SessionCatalog.newEpoch())
-                .over(seen, seen);
+        var built = seen.with(enforced.keySet(), enforced::get, SessionCatalog.newEpoch());
+        built.derived().put(DROPPED, new Dropped(Map.copyOf(dropped)));
+        return built.over(seen, seen);
     }
 
     private @Nullable CatalogObject merge(
@@ -152,6 +174,7 @@ public final class PastCatalog {
     private Relation merge(Relation old, @Nullable Relation now) {
         if (now == null) {
             keepForOwner(old);
+            dropped.put(old.oid(), withOwner((Relation) last(old), todaysOwner(old)));
         } else if (old.kind() == RelationKind.VIEW
                 && !(Objects.equals(old.definition(), now.definition())
                         && old.options().equals(now.options()))) {

@@ -2,6 +2,7 @@ package dev.mainstay.sql.change;
 
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.access.TablePolicies;
 import dev.mainstay.sql.analyze.RegTypeNames;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
@@ -108,6 +109,9 @@ final class TableFilter {
         }
         var today = present.relation(table.oid());
         var catalog = today == null ? then : present;
+        if (TablePolicies.isActive(present, user, today == null ? table : today)) {
+            return false;
+        }
         var schema = catalog.namespace(table.namespace());
         return new RolePrivileges(catalog, role)
                         .has(

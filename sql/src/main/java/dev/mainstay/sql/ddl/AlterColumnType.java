@@ -90,6 +90,7 @@ final class AlterColumnType {
                         case ObjectDependencies.CLASS_RULE -> "by a view or rule";
                         case BuiltInObjects.CLASS_PROCEDURE -> "by a function or procedure";
                         case BuiltInObjects.CLASS_TRIGGER -> "in a trigger definition";
+                        case BuiltInObjects.CLASS_POLICY -> "in a policy definition";
                         case BuiltInObjects.CLASS_PUBLICATION_TABLE ->
                                 "by a publication WHERE clause";
                         default -> null;

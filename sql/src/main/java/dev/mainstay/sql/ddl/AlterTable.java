@@ -138,7 +138,7 @@ final class AlterTable {
             case AlterTableCmd.SetTableSpace _ -> "SET TABLESPACE";
             case AlterTableCmd.RelOptions _ -> "SET";
             case AlterTableCmd.ReplicaIdentity _ -> "REPLICA IDENTITY";
-            case AlterTableCmd.RowSecurity(var what) -> what;
+            case AlterTableCmd.RowSecurity(var what) -> what + " ROW SECURITY";
             case AlterTableCmd.AddIdentity _ -> "ALTER COLUMN ... ADD IDENTITY";
             case AlterTableCmd.SetIdentity _ -> "ALTER COLUMN ... SET";
             case AlterTableCmd.DropIdentity _ -> "ALTER COLUMN ... DROP IDENTITY";

@@ -114,6 +114,7 @@ final class AlterTableState {
             case AlterTableCmd.DropOids _ -> {}
             case AlterTableCmd.SwitchTrigger(var what, var name) ->
                     TriggerDdl.setFiring(draft, what, name);
+            case AlterTableCmd.RowSecurity(var what) -> PolicyDdl.setSwitch(draft, what);
             default -> new InapplicableActions().apply(action);
         }
     }

@@ -49,6 +49,7 @@ final class CommentDdl {
                 var trigger = TriggerDdl.get(found.relation(), names.getLast());
                 yield new ObjectAddress(BuiltInObjects.CLASS_TRIGGER, trigger.oid(), 0);
             }
+            case POLICY -> policy(names);
             case TYPE, DOMAIN -> {
                 var written = object.type();
                 if (written == null) {
@@ -134,6 +135,13 @@ final class CommentDdl {
             throw DdlErrors.noColumn(names.getLast(), relation.name());
         }
         return new ObjectAddress(BuiltInObjects.CLASS_RELATION, relation.oid(), column.number());
+    }
+
+    private ObjectAddress policy(List<String> names) {
+        var found = get(names.subList(0, names.size() - 1));
+        var policy = PolicyDdl.get(found.relation(), names.getLast());
+        ddl.permissions().checkOwner(found, "relation");
+        return PolicyDdl.address(policy);
     }
 
     private ObjectAddress constraint(List<String> names) {

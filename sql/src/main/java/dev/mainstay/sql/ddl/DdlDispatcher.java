@@ -65,6 +65,8 @@ final class DdlDispatcher {
             case ObjectStmt.CreateRangeStmt _ ->
                     throw SqlException.unsupported("CREATE TYPE … AS RANGE");
             case ObjectStmt.CreateFunctionStmt create -> new CreateRoutine(ddl).run(create);
+            case ObjectStmt.CreatePolicyStmt create -> new PolicyDdl(ddl).create(create);
+            case ObjectStmt.AlterPolicyStmt alter -> new PolicyDdl(ddl).alter(alter);
             case ObjectStmt.CreateTrigStmt create -> new TriggerDdl(ddl).create(create);
             case ObjectStmt.AlterFunctionStmt alter -> new CreateRoutine(ddl).run(alter);
             case ObjectStmt.ReturnStmt _ -> throw SqlException.unsupported("RETURN");

@@ -50,6 +50,9 @@ final class DropOwned {
         }
         var targets = new ArrayList<ObjectAddress>();
         for (var object : List.copyOf(ddl.view().objects())) {
+            if (object instanceof Relation table && !roles.contains(table.owner())) {
+                targets.addAll(new PolicyDdl(ddl).removeRoles(table, roles));
+            }
             switch (object) {
                 case Grants grants -> revoke(grants);
                 case DefaultGrants grants -> revoke(grants);

@@ -75,6 +75,10 @@ final class DropStatements {
             case SCHEMA -> schema(statement, object.names().getFirst());
             case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE -> routine(statement, object);
             case TRIGGER -> trigger(statement, object);
+            case POLICY -> {
+                var policy = new PolicyDdl(ddl).find(object.names());
+                yield policy == null ? missing(statement, object) : policy;
+            }
             default -> missing(statement, object);
         };
     }

@@ -29,11 +29,6 @@ final class InapplicableActions {
                     throw SqlException.unsupported("CLUSTER ON");
                 }
             }
-            case AlterTableCmd.RowSecurity(var what) -> {
-                if (!what.startsWith("DISABLE") && !what.startsWith("NO ")) {
-                    throw SqlException.unsupported("ROW LEVEL SECURITY");
-                }
-            }
             case AlterTableCmd.AddInherit _, AlterTableCmd.DropInherit _ ->
                     throw SqlException.unsupported("INHERIT");
             case AlterTableCmd.OfType _ -> throw SqlException.unsupported("ALTER TABLE … OF");

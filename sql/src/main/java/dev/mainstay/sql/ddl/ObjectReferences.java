@@ -88,6 +88,9 @@ final class ObjectReferences {
                 relation.columns().stream()
                         .filter(column -> column.defaultText() != null)
                         .forEach(column -> texts.add(column.number() + " " + column.defaultText()));
+                relation.rowSecurity()
+                        .policies()
+                        .forEach(policy -> texts.add(policy.oid() + " " + policy.conditions()));
                 relation.triggers().stream()
                         .filter(trigger -> trigger.condition() != null)
                         .forEach(trigger -> texts.add(trigger.oid() + " " + trigger.condition()));
@@ -124,6 +127,9 @@ final class ObjectReferences {
         switch (object) {
             case Relation relation -> {
                 role(relation.owner());
+                relation.rowSecurity()
+                        .policies()
+                        .forEach(policy -> policy.roles().forEach(this::role));
                 relation.columns().stream()
                         .filter(column -> !column.isDropped())
                         .forEach(column -> add(BuiltInObjects.CLASS_TYPE, column.type()));
@@ -223,7 +229,10 @@ final class ObjectReferences {
             case BuiltInObjects.CLASS_SUBSCRIPTION -> Subscription.find(catalog, oid);
             case BuiltInObjects.CLASS_ROLE -> catalog.role(oid);
             case BuiltInObjects.CLASS_PUBLICATION -> Publication.find(catalog, oid);
-            case BuiltInObjects.CLASS_CONSTRAINT, BuiltInObjects.CLASS_TRIGGER -> tableOfRule(oid);
+            case BuiltInObjects.CLASS_CONSTRAINT,
+                    BuiltInObjects.CLASS_TRIGGER,
+                    BuiltInObjects.CLASS_POLICY ->
+                    tableOfRule(oid);
             default -> null;
         };
     }
@@ -242,6 +251,7 @@ final class ObjectReferences {
     private @Nullable Relation tableOfRule(int oid) {
         for (var relation : catalog.relationsMentioning(oid)) {
             if (relation.constraints().stream().anyMatch(constraint -> constraint.oid() == oid)
+                    || relation.rowSecurity().policy(oid) != null
                     || relation.triggers().stream().anyMatch(trigger -> trigger.oid() == oid)) {
                 return relation;
             }

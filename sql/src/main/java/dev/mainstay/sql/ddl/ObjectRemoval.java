@@ -175,8 +175,8 @@ final class ObjectRemoval {
         };
     }
 
-    /// Returns a table's constraints, triggers and defaults. They can be dropped while it is in
-    /// use, and their queued checks are then skipped.
+    /// Returns a table's constraints, triggers, defaults and policies. They can be dropped while it
+    /// is in use, and their queued checks are then skipped.
     private static Stream<ObjectAddress> rules(Relation table) {
         var constraints =
                 table.constraints().stream()
@@ -188,7 +188,8 @@ final class ObjectRemoval {
                 table.columns().stream()
                         .filter(column -> column.defaultText() != null)
                         .map(column -> ObjectDependencies.columnDefault(table, column.number()));
-        return Stream.concat(constraints, Stream.concat(triggers, defaults));
+        var policies = table.rowSecurity().policies().stream().map(PolicyDdl::address);
+        return Stream.of(constraints, triggers, defaults, policies).flatMap(part -> part);
     }
 
     private static String command(Relation table, Set<ObjectAddress> nodes) {
@@ -230,6 +231,7 @@ final class ObjectRemoval {
             case BuiltInObjects.CLASS_PUBLICATION_TABLE, BuiltInObjects.CLASS_PUBLICATION_SCHEMA ->
                     dropIfPresent(PublicationMember.find(ddl.view(), node.object()));
             case BuiltInObjects.CLASS_TRIGGER -> trigger(node.object());
+            case BuiltInObjects.CLASS_POLICY -> policy(node.object());
             case BuiltInObjects.CLASS_CONSTRAINT -> constraint(node.object());
             case ObjectDependencies.CLASS_DEFAULT -> columnDefault(node.object());
             default -> {}
@@ -289,6 +291,16 @@ final class ObjectRemoval {
                     draft.triggers.removeIf(trigger -> trigger.oid() == oid);
                     draft.refer(oid, List.of());
                 }
+            }
+        }
+    }
+
+    private void policy(int oid) {
+        for (var relation : ddl.view().relationsMentioning(oid)) {
+            var draft = relation.rowSecurity().policy(oid) == null ? null : draft(relation);
+            if (draft != null) {
+                draft.rowSecurity = draft.rowSecurity.without(oid);
+                draft.refer(oid, List.of());
             }
         }
     }

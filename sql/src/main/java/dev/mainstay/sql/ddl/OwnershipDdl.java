@@ -60,6 +60,12 @@ final class OwnershipDdl {
         var owned = new TreeMap<Long, String>();
         var defaults = new ArrayList<String>();
         for (var object : objects) {
+            if (object instanceof Relation table) {
+                table.rowSecurity().policies().stream()
+                        .filter(policy -> policy.roles().contains(role))
+                        .forEach(policy ->
+                                add(catalog, owned, "target of ", PolicyDdl.address(policy)));
+            }
             switch (object) {
                 case PgDatabase d when d.owner() == role ->
                         add(

@@ -49,7 +49,7 @@ final class QueryReferences {
         for (var entry : query.range) {
             switch (entry) {
                 case RangeEntry.Table table -> {
-                    if (isUsers(table.relation())) {
+                    if (isUsers(table.relation()) && table.isInFrom()) {
                         add(BuiltInObjects.CLASS_RELATION, table.relation(), 0);
                     }
                 }

@@ -51,6 +51,7 @@ final class RenameDdl {
             case TYPE, DOMAIN -> type(statement);
             case DOMCONSTRAINT -> domainConstraint(statement);
             case TRIGGER -> trigger(statement);
+            case POLICY -> new PolicyDdl(ddl).rename(object(statement).names(), name);
             case FUNCTION, PROCEDURE, ROUTINE ->
                     new AlterRoutine(ddl).rename(statement.renameType(), object(statement), name);
             case PUBLICATION -> new PublicationDdl(ddl).rename(name(statement), name);

@@ -39,6 +39,7 @@ final class StoredSqlRewrite {
     private final Map<Integer, Texts> texts = new HashMap<>();
     private final List<DomainTextRewrite> domains = new ArrayList<>();
     private final List<RoutineTextRewrite> routines = new ArrayList<>();
+    private final List<PolicyTextRewrite> policies = new ArrayList<>();
 
     private final Map<Integer, Expr> rowFilters = new HashMap<>();
 
@@ -112,6 +113,7 @@ final class StoredSqlRewrite {
                 routines.add(new RoutineTextRewrite(ddl, routine));
             }
         }
+        candidates.forEach(this::readPolicies);
         candidates.forEach(this::readRowFilter);
         for (var object : candidates) {
             if (!(object instanceof Relation relation)) {
@@ -163,6 +165,12 @@ final class StoredSqlRewrite {
 
     private Analyzer analyzer() {
         return Analyzer.forDefinitions(ddl.analyzer());
+    }
+
+    private void readPolicies(CatalogObject object) {
+        if (object instanceof Relation table && !table.rowSecurity().policies().isEmpty()) {
+            policies.add(new PolicyTextRewrite(table, analyzer()));
+        }
     }
 
     private void readRowFilter(CatalogObject object) {
@@ -253,6 +261,7 @@ final class StoredSqlRewrite {
                 ddl.put(written);
             }
         }
+        policies.forEach(rewrite -> rewrite.write(ddl, deparser()));
         rowFilters.forEach(this::writeRowFilter);
         texts.forEach((oid, known) -> {
             var relation = ddl.view().relation(oid);

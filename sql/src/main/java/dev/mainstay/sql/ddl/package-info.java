@@ -19,7 +19,7 @@
 ///   [ForeignKeyDdl], [CreateIndex], [AlterIndex], [Reindex], [FunctionIndexes], [OperatorClasses],
 ///   [ConcurrentIndexes], [IndexPhases].
 /// - Routines and triggers: [CreateRoutine], [AlterRoutine], [RoutineNames], [RoutineOptions],
-///   [RoutineSignatures], [StandardBody], [TriggerDdl], [TransitionTables].
+///   [RoutineSignatures], [StandardBody], [TriggerDdl], [PolicyDdl], [TransitionTables].
 /// - Other objects: [ViewDdl], [SequenceDdl], [SequenceOptions], [TypeDdl], [DomainDdl],
 ///   [SchemaDdl], [ExtensionDdl], [CommentDdl], [AlterSystem], [StoredSettings].
 /// - Subscriptions: [SubscriptionDdl], [SubscriptionOptions], [SubscriptionDraft].
@@ -30,8 +30,8 @@
 ///   [OwnershipDdl].
 /// - DROP: [DropStatements], [DropOwned], [DropPlan], [ObjectRemoval].
 /// - Renames and stored SQL: [RenameDdl], [StoredSqlWriter], [StoredSqlRewrite],
-///   [DomainTextRewrite], [RoutineTextRewrite], [QueryReferences], [MissingValues],
-///   [CatalogRepair].
+///   [DomainTextRewrite], [RoutineTextRewrite], [PolicyTextRewrite], [QueryReferences],
+///   [MissingValues], [CatalogRepair].
 @NullMarked
 package dev.mainstay.sql.ddl;
 

@@ -36,6 +36,7 @@ public final class ObjectDescriptions {
             case BuiltInObjects.CLASS_NAMESPACE -> "schema " + names.schema(oid);
             case BuiltInObjects.CLASS_CONSTRAINT -> constraint(oid);
             case BuiltInObjects.CLASS_TRIGGER -> trigger(oid);
+            case BuiltInObjects.CLASS_POLICY -> policy(oid);
             case BuiltInObjects.CLASS_ROLE -> {
                 var role = catalog.role(oid);
                 yield "role " + (role == null ? oid : role.name());
@@ -113,6 +114,16 @@ public final class ObjectDescriptions {
             }
         }
         return "trigger " + Integer.toUnsignedString(oid);
+    }
+
+    private String policy(int oid) {
+        for (var relation : catalog.relationsMentioning(oid)) {
+            var policy = relation.rowSecurity().policy(oid);
+            if (policy != null) {
+                return "policy " + policy.name() + " on " + relation(relation.oid());
+            }
+        }
+        return "policy " + Integer.toUnsignedString(oid);
     }
 
     private String columnDefault(int oid) {

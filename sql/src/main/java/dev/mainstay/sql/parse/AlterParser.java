@@ -47,6 +47,10 @@ final class AlterParser {
             case TABLE, VIEW, MATVIEW, INDEX, SEQUENCE, FOREIGN_TABLE ->
                     AlterTableParser.read(t, kind);
             case FUNCTION, PROCEDURE, ROUTINE -> RoutineParser.alter(t, kind);
+            case POLICY -> {
+                var alter = PolicyParser.alter(t);
+                yield alter == null ? named(t, kind, from) : alter;
+            }
             case PUBLICATION -> PublicationParser.alter(t);
             case SUBSCRIPTION -> SubscriptionParser.alter(t);
             case TYPE -> TypeParser.alter(t);
@@ -69,6 +73,7 @@ final class AlterParser {
                     LANGUAGE,
                     CONVERSION,
                     AGGREGATE,
+                    POLICY,
                     RULE,
                     LARGEOBJECT,
                     TABCONSTRAINT,

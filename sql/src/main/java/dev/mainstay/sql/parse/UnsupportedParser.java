@@ -13,7 +13,7 @@ final class UnsupportedParser {
             access method, aggregate, cast, collation, constraint trigger, conversion, \
             default conversion, event trigger, extension, foreign data wrapper, \
             foreign table, language, \
-            operator, operator class, operator family, policy, rule, server, \
+            operator, operator class, operator family, rule, server, \
             statistics, tablespace, text search configuration, \
             text search dictionary, text search parser, text search template, transform, trigger, \
             type, user mapping,\

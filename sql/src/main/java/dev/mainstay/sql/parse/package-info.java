@@ -25,7 +25,8 @@
 /// [ForeignKeyParser], [PartitionParser], [IndexParser], [AlterTableParser], [AlterActionParser].
 ///
 /// **Other DDL:** [AlterParser], [ViewParser], [TypeParser], [RoutineParser], [TriggerParser],
-/// [DatabaseParser], [RoleParser], [GrantParser], [PublicationParser], [SubscriptionParser].
+/// [PolicyParser], [DatabaseParser], [RoleParser], [GrantParser], [PublicationParser],
+/// [SubscriptionParser].
 ///
 /// **Session and utility statements:** [TransactionParser], [SettingParser], [PrepareParser],
 /// [CopyParser], [MaintenanceParser].

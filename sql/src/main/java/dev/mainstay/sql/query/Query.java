@@ -89,6 +89,10 @@ public final class Query {
     /// The oid of the updatable view through which the statement writes its table, or 0.
     public int writtenView;
 
+    /// Set for a subquery that was moved here from a view's definition: the view's oid. It is 0 for
+    /// the body of an inlined function, which runs with the rights of the current user.
+    public @Nullable Integer definedBy;
+
     /// A view between [#writtenView] and the table.
     ///
     /// @param columns maps the table's column numbers to the view's

@@ -39,18 +39,34 @@ public final class TableUses {
     /// Accepts the oids of `security_invoker` views.
     private final IntPredicate isSecurityInvoker;
 
-    private TableUses(IntPredicate isSecurityInvoker) {
+    private final Listener listener;
+
+    /// Receives the range table entry behind each use of a table.
+    @FunctionalInterface
+    public interface Listener {
+        void used(Query query, int entry, TableUse use);
+    }
+
+    private TableUses(IntPredicate isSecurityInvoker, Listener listener) {
         this.isSecurityInvoker = isSecurityInvoker;
+        this.listener = listener;
     }
 
     /// @param isSecurityInvoker tests whether the view with an oid has `security_invoker`
     public static List<TableUse> of(Query query, IntPredicate isSecurityInvoker) {
-        var accesses = new TableUses(isSecurityInvoker);
-        accesses.visit(query, 0);
+        return of(query, 0, isSecurityInvoker, (_, _, _) -> {});
+    }
+
+    /// @param asOwnerOf the view whose owner runs the query, or 0
+    public static List<TableUse> of(
+            Query query, int asOwnerOf, IntPredicate isSecurityInvoker, Listener listener) {
+        var accesses = new TableUses(isSecurityInvoker, listener);
+        accesses.visit(query, asOwnerOf);
         return List.copyOf(accesses.found);
     }
 
-    private void visit(Query query, int asOwnerOf) {
+    private void visit(Query query, int inherited) {
+        int asOwnerOf = query.definedBy == null ? inherited : through(query.definedBy, 0);
         var level = new Level(query, asOwnerOf);
         levels.push(level);
         // A column of a join counts as read only if the query refers to it.
@@ -78,6 +94,14 @@ public final class TableUses {
                 default -> {}
             }
         }
+        // Last, because the columns that a view's check reads need no privilege.
+        levels.push(level);
+        for (var check : query.viewChecks) {
+            if (check.kind() == Query.CheckKind.VIEW) {
+                visit(check.condition());
+            }
+        }
+        levels.pop();
     }
 
     /// Returns `asOwnerOf` for the relations below `view`: 0 if the view has `security_invoker`.
@@ -113,10 +137,12 @@ public final class TableUses {
         var read = level.read.get(entry - 1);
         if (table.past() != null) {
             found.add(new TableUse(0, 0, TableUse.Purpose.READ, "r", read, Set.of(), table.past()));
+            listener.used(query, entry, found.getLast());
             return;
         }
         if (entry != query.resultEntry) {
             addRead(table.relation(), level.asOwnerOf, locks(query, entry), read);
+            listener.used(query, entry, found.getLast());
             return;
         }
         var conflict = query.onConflict;
@@ -153,6 +179,7 @@ public final class TableUses {
             owner = through(inner.view(), owner);
         }
         add(table.relation(), owner, letters, read, query.writtenColumns);
+        listener.used(query, entry, found.getLast());
         if (isUpsert) {
             add(table.relation(), owner, "w", Set.of(), updated);
         }

@@ -185,6 +185,7 @@ public final class SqlFunctionInliner {
         if (query == null) {
             return entry;
         }
+        query.definedBy = 0;
         accesses.addAll(AccessControl.accesses(query, catalog));
         active.add(routine.oid());
         expandFrom(query);

@@ -84,6 +84,8 @@ final class CommandTag {
             case ObjectStmt.AlterDomainStmt _ -> "ALTER DOMAIN";
             case ObjectStmt.CreateFunctionStmt create ->
                     create.isProcedure() ? "CREATE PROCEDURE" : "CREATE FUNCTION";
+            case ObjectStmt.CreatePolicyStmt _ -> "CREATE POLICY";
+            case ObjectStmt.AlterPolicyStmt _ -> "ALTER POLICY";
             case ObjectStmt.CreateTrigStmt _ -> "CREATE TRIGGER";
             case ObjectStmt.ReturnStmt _ -> "RETURN";
             case ObjectStmt.AlterFunctionStmt alter -> "ALTER " + alter.objtype().keywords();

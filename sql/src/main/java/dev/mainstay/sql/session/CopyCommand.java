@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.access.TablePolicies;
 import dev.mainstay.sql.ast.Expression.ColumnRef;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
@@ -77,6 +78,7 @@ final class CopyCommand {
             checkTarget(table);
             var numbers = columns(statement, table).stream().map(Relation.Column::number).toList();
             AccessControl.checkInsert(context.view(), context.state.currentRole(), table, numbers);
+            TablePolicies.checkCopyFrom(context.env, table);
             if (context.transaction().tables().lockForWriting(table.oid())) {
                 context.renewView();
                 return table;

@@ -167,6 +167,11 @@ public interface Engine {
         /// again.
         long catalogEpoch();
 
+        /// Whether the plan has the row level security policies that apply to the current role.
+        default boolean suitsRole(Env env) {
+            return true;
+        }
+
         /// Whether each run is planned again for its parameter values.
         default boolean usesCustomPlans(SessionSettings settings) {
             return false;

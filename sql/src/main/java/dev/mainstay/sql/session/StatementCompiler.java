@@ -191,7 +191,8 @@ final class StatementCompiler {
         boolean isCurrent =
                 prepared.catalogEpoch() == context.view().epoch()
                         && !prepared.isOutdated(context.engineServices.activity())
-                        && known.path().equals(context.view().searchPath());
+                        && known.path().equals(context.view().searchPath())
+                        && prepared.suitsRole(context.env);
         return isCurrent && lockTables(prepared) ? known : null;
     }
 

@@ -44,6 +44,7 @@ final class SettingEffects {
                     "logical_decoding_work_mem",
                     "maintenance_work_mem",
                     "plan_cache_mode",
+                    "row_security",
                     "search_path",
                     "session_replication_role",
                     "statement_timeout",

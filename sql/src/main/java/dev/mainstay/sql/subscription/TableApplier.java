@@ -1,6 +1,7 @@
 package dev.mainstay.sql.subscription;
 
 import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.access.TablePolicies;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.catalog.BuiltInObjects;
@@ -151,6 +152,7 @@ public final class TableApplier implements AutoCloseable {
                     execution.env().session().backend().currentRole(),
                     table,
                     letter);
+            TablePolicies.checkReplicateInto(execution.env(), table);
         }
     }
 

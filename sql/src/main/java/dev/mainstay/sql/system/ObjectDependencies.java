@@ -226,6 +226,12 @@ public final class ObjectDependencies {
                 add(dependent, procedure(trigger.function()), DependencyType.NORMAL);
             }
         }
+        for (var policy : relation.rowSecurity().policies()) {
+            add(
+                    new ObjectAddress(BuiltInObjects.CLASS_POLICY, policy.oid(), 0),
+                    self,
+                    DependencyType.AUTO);
+        }
         relation.references().forEach(reference -> add(relation, reference));
     }
 
@@ -320,15 +326,19 @@ public final class ObjectDependencies {
         boolean isOwnColumn =
                 reference.object() == relation.oid()
                         && dependent > relation.columns().size()
-                        && self.catalog() != BuiltInObjects.CLASS_TRIGGER;
+                        && self.catalog() != BuiltInObjects.CLASS_TRIGGER
+                        && self.catalog() != BuiltInObjects.CLASS_POLICY;
         add(
                 self,
                 new ObjectAddress(reference.catalog(), reference.object(), reference.column()),
                 isOwnColumn ? DependencyType.AUTO : DependencyType.NORMAL);
     }
 
-    /// Returns the catalog of a dependent that is a trigger or a constraint.
+    /// Returns the catalog of a dependent that is a policy, a trigger or a constraint.
     private static int rule(Relation relation, int oid) {
+        if (relation.rowSecurity().policy(oid) != null) {
+            return BuiltInObjects.CLASS_POLICY;
+        }
         return relation.triggers().stream().anyMatch(trigger -> trigger.oid() == oid)
                 ? BuiltInObjects.CLASS_TRIGGER
                 : BuiltInObjects.CLASS_CONSTRAINT;

@@ -97,8 +97,8 @@ final class RelationTables {
                                         || hasForeignKeys(
                                                 relation, catalog.referencing(relation.oid())))
                         .flag(false)
-                        .flag(false)
-                        .flag(false)
+                        .flag(relation.rowSecurity().isEnabled())
+                        .flag(relation.rowSecurity().isForced())
                         .flag(relation.isPopulated())
                         .letter(
                                 hasRows && !isSystem

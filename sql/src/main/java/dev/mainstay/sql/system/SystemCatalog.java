@@ -59,6 +59,7 @@ public final class SystemCatalog implements SystemTables {
         addCached(tables, "pg_index", IndexTables::indexes);
         addCached(tables, "pg_constraint", IndexTables::constraints);
         addCached(tables, "pg_trigger", TriggerRows::read);
+        addCached(tables, "pg_policy", PolicyRows::read);
         addCached(tables, "pg_type", TypeTables::types);
         addCached(tables, "pg_enum", TypeTables::labels);
         addCached(tables, "pg_namespace", ObjectTables::namespaces);

@@ -96,7 +96,10 @@ final class ConstraintViolations {
         return new SqlException(
                         SqlState.UNIQUE_VIOLATION,
                         "could not create unique index \"%s\"".formatted(index.name()))
-                .withDetail("Key %s is duplicated.".formatted(key(index, values)))
+                .withDetail(
+                        mayShow(index.parts().stream().map(Relation.Part::column).toList())
+                                ? "Key %s is duplicated.".formatted(key(index, values))
+                                : "Duplicate keys exist.")
                 .about(schema(), table.name(), null, null, index.name());
     }
 

@@ -182,4 +182,20 @@ FROM pg_statistic s
     LEFT JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE CASE c.relkind WHEN 'i' THEN pg_has_role(c.relowner, 'usage')
     ELSE has_column_privilege(c.oid, a.attnum, 'select') END
+    AND NOT row_security_active(CASE c.relkind
+        WHEN 'i' THEN (SELECT i.indrelid FROM pg_index i WHERE i.indexrelid = c.oid) ELSE c.oid END)
 OFFSET 0;
+
+CREATE VIEW pg_policies AS
+SELECT n.nspname AS schemaname, c.relname AS tablename, p.polname AS policyname,
+    CASE WHEN p.polpermissive THEN 'PERMISSIVE' ELSE 'RESTRICTIVE' END AS permissive,
+    CASE WHEN p.polroles = '{0}' THEN '{public}'::name[]
+        ELSE ARRAY(SELECT r.rolname FROM pg_authid r WHERE r.oid = ANY (p.polroles) ORDER BY 1)
+    END AS roles,
+    CASE p.polcmd WHEN 'r' THEN 'SELECT' WHEN 'a' THEN 'INSERT' WHEN 'w' THEN 'UPDATE'
+        WHEN 'd' THEN 'DELETE' WHEN '*' THEN 'ALL' END AS cmd,
+    pg_get_expr(p.polqual, p.polrelid) AS qual,
+    pg_get_expr(p.polwithcheck, p.polrelid) AS with_check
+FROM pg_policy p
+    JOIN pg_class c ON c.oid = p.polrelid
+    LEFT JOIN pg_namespace n ON n.oid = c.relnamespace;

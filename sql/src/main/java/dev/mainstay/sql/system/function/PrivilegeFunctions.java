@@ -110,7 +110,7 @@ final class PrivilegeFunctions {
         throw new SqlException(SqlState.UNDEFINED_OBJECT, "role \"" + name + "\" does not exist");
     }
 
-    private static @Nullable Relation relation(CallSite call, @Nullable Object table) {
+    static @Nullable Relation relation(CallSite call, @Nullable Object table) {
         long oid =
                 table instanceof Long number
                         ? number

@@ -2,8 +2,10 @@ package dev.mainstay.sql.system.function;
 
 import static dev.mainstay.sql.system.function.ResultValues.oid;
 
+import dev.mainstay.sql.access.TablePolicies;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.PastCatalog;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
@@ -32,8 +34,8 @@ final class SchemaFunctions {
                 .rows("pg_options_to_table", (_, a) -> options(a[0]))
                 .many("pg_describe_object", SchemaFunctions::describe)
                 .one("pg_tablespace_location", (_, _) -> "")
-                .one("row_security_active", (_, _) -> false)
-                .one("row_security_active_name", (_, _) -> false)
+                .one("row_security_active", SchemaFunctions::isRowSecurityActive)
+                .one("row_security_active_name", SchemaFunctions::isRowSecurityActive)
                 .rows("pg_partition_tree", (_, _) -> List.<@Nullable Object>of().iterator())
                 .rows("pg_partition_ancestors", (_, _) -> List.<@Nullable Object>of().iterator());
     }
@@ -63,6 +65,16 @@ final class SchemaFunctions {
             }
         }
         return ResultValues.texts(Oids.NAME, names);
+    }
+
+    private static Object isRowSecurityActive(CallSite call, @Nullable Object name) {
+        var catalog = call.env().catalog();
+        var table = PrivilegeFunctions.relation(call, name);
+        return table != null
+                && TablePolicies.isActive(
+                        catalog,
+                        call.env().session().backend().currentRole(),
+                        PastCatalog.latest(catalog, table));
     }
 
     private static Object temporary(CallSite call) {

@@ -1,0 +1,7 @@
+/// Row level security in queries. [PolicyRewrite] adds the policies to an analyzed query,
+/// [PolicyChoices] says for which roles the resulting plan is right, and [PastPolicies] decides
+/// whether today's policies can guard a table of the past.
+@NullMarked
+package dev.mainstay.sql.policy;
+
+import org.jspecify.annotations.NullMarked;
