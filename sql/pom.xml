@@ -5,6 +5,7 @@
   <artifactId>sql</artifactId>
   <dependencies>
     <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId></dependency>
+    <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></dependency>
     <dependency><groupId>com.ongres.stringprep</groupId><artifactId>stringprep</artifactId></dependency>
   </dependencies>
   <build>

@@ -207,4 +207,9 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
     public String describe(ObjectAddress object) {
         return new ObjectDescriptions(env.catalog()).of(object);
     }
+
+    @Override
+    public int collation(String sql, Relation relation) {
+        return analyzer().collationOf(read(sql, relation), relation);
+    }
 }

@@ -3,6 +3,7 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.ast.Expression.FuncCall;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -18,6 +19,7 @@ final class AnalysisState {
     final List<Integer> searchPath;
     final ParameterTypes parameters;
     final TypeCatalog types;
+    final CollationCatalog collations;
     final LiteralAnalyzer literals;
     final Coercions coercions;
     final CommonType commonType;
@@ -72,6 +74,7 @@ final class AnalysisState {
         this.searchPath = searchPath;
         this.parameters = parameters;
         this.types = new TypeCatalog(catalog);
+        this.collations = CollationCatalog.of(catalog);
         this.literals = new LiteralAnalyzer(this);
         this.coercions = new Coercions(this);
         this.commonType = new CommonType(this);
@@ -109,6 +112,14 @@ final class AnalysisState {
     @SuppressWarnings("ReferenceEquality") // A session's path may have the same schemas.
     boolean isStoredText() {
         return searchPath == STORED_PATH;
+    }
+
+    /// Returns the collation of a routine's variable, or 0 for that of its type.
+    int collationOf(Expr.Param parameter) {
+        var variables = context.variables();
+        return variables == null || parameter.isExecution()
+                ? 0
+                : variables.collation(parameter.number());
     }
 
     int resolve(TypeName name) {

@@ -43,13 +43,13 @@ public final class Analyzer {
         return guarded(() -> {
             var query = StatementAnalyzer.analyze(new QueryScope(analysis, null), statement);
             parameterTypes = analysis.parameters.finish();
-            return query;
+            return collated(query);
         });
     }
 
     /// Analyzes the stored definition of a view.
     public Query readView(Relation view) {
-        return guarded(() -> ViewExpander.open(analysis, view));
+        return guarded(() -> collated(ViewExpander.open(analysis, view)));
     }
 
     /// Returns the numbers of the view's columns that UPDATE can set, or null if the view is not
@@ -72,9 +72,11 @@ public final class Analyzer {
             DdlExpressionKind place,
             int type,
             int typmod) {
-        return guarded(() ->
-                StoredExpressionAnalyzer.expression(
-                        analysis, relation, expression, place.kind(), type, typmod));
+        return collated(
+                relation,
+                () ->
+                        StoredExpressionAnalyzer.expression(
+                                analysis, relation, expression, place.kind(), type, typmod));
     }
 
     /// Analyzes an expression in a routine's body. Returns null if the expression must run as a
@@ -88,6 +90,7 @@ public final class Analyzer {
                         Optional.ofNullable(
                                 RoutineExpressionAnalyzer.analyze(
                                         analysis, expression, type, typmod)))
+                .map(value -> collated(null, () -> value))
                 .orElse(null);
     }
 
@@ -102,14 +105,17 @@ public final class Analyzer {
     /// Analyzes the WHEN condition of a trigger. `old` is range table entry 1, and `new` is entry
     /// 2.
     public Expr triggerCondition(Expression written, Relation table) {
-        return guarded(() -> StoredExpressionAnalyzer.triggerCondition(analysis, table, written));
+        return collated(
+                table, () -> StoredExpressionAnalyzer.triggerCondition(analysis, table, written));
     }
 
     /// Analyzes a trigger's WHEN condition that is stored as SQL in the catalog.
     public Expr readTriggerCondition(String sql, Relation table) {
-        return guarded(() ->
-                StoredExpressionAnalyzer.triggerCondition(
-                        analysis.ofStoredText(), table, Parser.parseExpression(sql)));
+        return collated(
+                table,
+                () ->
+                        StoredExpressionAnalyzer.triggerCondition(
+                                analysis.ofStoredText(), table, Parser.parseExpression(sql)));
     }
 
     /// Analyzes a condition of a policy. It becomes the WHERE of a query whose entry 1 is the
@@ -144,7 +150,8 @@ public final class Analyzer {
     ///
     /// @param steps the subscripts and fields that select the part
     public Expr store(Expr container, String name, List<Indirection> steps, Expression value) {
-        return guarded(
+        return collated(
+                null,
                 () -> RoutineExpressionAnalyzer.store(analysis, container, name, steps, value));
     }
 
@@ -156,16 +163,20 @@ public final class Analyzer {
             DdlExpressionKind place,
             int type,
             int typmod) {
-        return guarded(() ->
-                StoredExpressionAnalyzer.expression(
-                        analysis, relation, sql, place.kind(), type, typmod));
+        return collated(
+                relation,
+                () ->
+                        StoredExpressionAnalyzer.expression(
+                                analysis, relation, sql, place.kind(), type, typmod));
     }
 
     /// Analyzes the stored check of a domain. VALUE becomes an [Expr.CaseValue].
     public Expr readDomainCheck(String sql, int type, int typmod) {
-        return guarded(() ->
-                CanonicalExpressions.strip(
-                        StoredExpressionAnalyzer.domainCheck(analysis, sql, type, typmod)));
+        return collated(
+                null,
+                () ->
+                        CanonicalExpressions.strip(
+                                StoredExpressionAnalyzer.domainCheck(analysis, sql, type, typmod)));
     }
 
     /// Does the same as [#readExpression], but keeps how casts were written, for deparsing.
@@ -224,7 +235,34 @@ public final class Analyzer {
     /// NULL.
     public @Nullable Expr defaultOf(Relation relation, Relation.Column column) {
         return guarded(() -> Optional.ofNullable(ColumnDefaults.of(analysis, relation, column)))
+                .map(value -> collated(relation, () -> value))
                 .orElse(null);
+    }
+
+    /// Returns the collation of an analyzed expression over a table, or 0 if it has none.
+    public int collationOf(Expr expression, @Nullable Relation relation) {
+        return QueryCollations.ofTable(analysis, relation).derive(expression).usable();
+    }
+
+    /// Returns the collation of each target of an analyzed query; 0 for a target that has none.
+    public List<Integer> collationsOf(Query query) {
+        return new QueryCollations(analysis, query)
+                .bind().stream().map(DerivedCollation::usable).toList();
+    }
+
+    private Query collated(Query query) {
+        if (new CollationUse(analysis).isIn(query)) {
+            var _ = new QueryCollations(analysis, query).bind();
+        }
+        return query;
+    }
+
+    private Expr collated(@Nullable Relation relation, Supplier<Expr> work) {
+        return guarded(() -> {
+            var value = work.get();
+            boolean isUsed = new CollationUse(analysis).isIn(value, relation);
+            return isUsed ? QueryCollations.ofTable(analysis, relation).bind(value) : value;
+        });
     }
 
     /// Turns a stack overflow into SQLSTATE 54001. Only the thread's stack limits how deeply a

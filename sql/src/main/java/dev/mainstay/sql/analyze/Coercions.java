@@ -57,6 +57,10 @@ final class Coercions {
 
     /// Coerces the expression to `target` and `typmod`. Returns null if no cast is allowed.
     @Nullable Expr toTarget(Expr expression, int target, int typmod, CoercionMode mode) {
+        if (expression instanceof Expr.Collate collate) {
+            var inner = toTarget(collate.argument(), target, typmod, mode);
+            return inner == null ? null : collated(inner, collate);
+        }
         int source = expression.type();
         if (!canCoerce(source, target, mode.context())) {
             return null;
@@ -85,6 +89,9 @@ final class Coercions {
         int source = expression.type();
         if (source == target) {
             return expression;
+        }
+        if (expression instanceof Expr.Collate collate) {
+            return collated(toType(collate.argument(), target, typmod, mode), collate);
         }
         switch (target) {
             case Oids.ANY,
@@ -120,6 +127,13 @@ final class Coercions {
             }
         }
         return convert(expression, target, typmod, mode);
+    }
+
+    /// Puts a COLLATE back above a cast, unless the new type takes no collation.
+    private Expr collated(Expr cast, Expr.Collate collate) {
+        return cast.type() == Oids.UNKNOWN || types.isCollatable(cast.type())
+                ? collate.with(cast)
+                : cast;
     }
 
     /// Parses a string literal as a value of the target type.

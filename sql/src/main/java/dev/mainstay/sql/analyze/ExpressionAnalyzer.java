@@ -153,11 +153,12 @@ final class ExpressionAnalyzer {
                             "collations are not supported by type " + types.name(argument.type()))
                     .at(location);
         }
-        Collations.find(collate.collname(), scope.analysis.catalog, location);
-        // A literal of unknown type must stay a plain constant, so that it can still be coerced.
-        return argument.type() == Oids.UNKNOWN
-                ? argument
-                : new Expr.Collate(argument, collate.collname().getLast(), location);
+        var analysis = scope.analysis;
+        analysis.reportSchema(QualifiedName.of(collate.collname(), analysis.catalog).schema());
+        int oid =
+                Collations.find(
+                        collate.collname(), analysis.catalog, analysis.searchPath, location);
+        return new Expr.Collate(argument, oid, null, location);
     }
 
     private static Expr sqlValue(SqlValueFunction value) {

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
@@ -62,7 +63,7 @@ public final class RegTypeNames implements ObjectNames {
                         var role = catalog.role(id);
                         yield role == null ? "" + id : IdentifierQuoting.quote(role.name());
                     }
-                    case Oids.REGCOLLATION -> Collations.name(id);
+                    case Oids.REGCOLLATION -> CollationCatalog.of(catalog).name(id);
                     case Oids.REGPROC, Oids.REGPROCEDURE -> function(id, type == Oids.REGPROC);
                     case Oids.REGOPER, Oids.REGOPERATOR -> operator(id, type == Oids.REGOPER);
                     default -> null;

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.TypeCategory;
@@ -103,11 +104,7 @@ final class TypeCatalog {
     }
 
     boolean isCollatable(int oid) {
-        int element = baseElement(oid);
-        return switch (element == 0 ? base(oid) : base(element)) {
-            case Oids.TEXT, Oids.VARCHAR, Oids.BPCHAR, Oids.NAME -> true;
-            default -> false;
-        };
+        return CollationCatalog.of(catalog).ofType(oid) != 0;
     }
 
     static boolean isPolymorphic(int oid) {

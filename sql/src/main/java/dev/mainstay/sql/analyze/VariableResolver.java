@@ -22,6 +22,11 @@ public interface VariableResolver {
     /// Returns the current fields of a `record` variable, or null if it has none yet.
     @Nullable NamedTypes fields(int number);
 
+    /// Returns a variable's collation, or 0 for that of its type.
+    default int collation(int number) {
+        return 0;
+    }
+
     /// Returns how to resolve a name that is both a variable and a column.
     VariableConflict conflict();
 

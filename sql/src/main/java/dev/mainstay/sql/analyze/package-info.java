@@ -39,6 +39,8 @@
 ///
 /// **Types and casts:** [TypeResolver], [TypeModifiers], [TypeCatalog], [RangeTypes], [CommonType],
 /// [Coercions], [CoercionPath], [CoercionMode], [RowCoercion].
+///
+/// **Collations:** [CollationUse], [QueryCollations], [ExpressionCollations], [DerivedCollation].
 @NullMarked
 package dev.mainstay.sql.analyze;
 

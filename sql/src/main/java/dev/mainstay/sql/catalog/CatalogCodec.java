@@ -271,6 +271,7 @@ public final class CatalogCodec {
                 .number(type.baseTypmod())
                 .number(type.dimensions())
                 .number(type.collation())
+                .uses(Feature.COLLATIONS, Collation.isNew(type.collation()))
                 .flag(type.isNotNull())
                 .optional(type.defaultText())
                 .list(type.checks(), CatalogCodec::check)

@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,6 @@ final class EtcdTable {
     private static final int INDEX = 13_302;
     private static final int CONSTRAINT = 13_303;
     private static final int TEXT_OPERATORS = 3126;
-    private static final int DEFAULT_COLLATION = 100;
 
     /// The storage number that marks the table of etcd's keys.
     private static final int STORAGE = -1;
@@ -35,7 +35,17 @@ final class EtcdTable {
             // These columns are generated, so that statements cannot set them.
             columns.add(column(number++, name, Oids.INT8, "NULL::bigint"));
         }
-        var part = new Part(1, null, Oids.TEXT, false, false, TEXT_OPERATORS, DEFAULT_COLLATION, 0);
+        var part =
+                new Part(
+                        1,
+                        null,
+                        Oids.TEXT,
+                        false,
+                        false,
+                        TEXT_OPERATORS,
+                        Collation.C,
+                        0,
+                        Collator.C);
         return new Relation(
                 BuiltInObjects.ETCD_KEYS,
                 BuiltInObjects.HA,
@@ -97,7 +107,7 @@ final class EtcdTable {
                 generated != null,
                 false,
                 null,
-                type == Oids.TEXT ? DEFAULT_COLLATION : 0,
+                type == Oids.TEXT ? Collation.C : 0,
                 0,
                 Map.of());
     }

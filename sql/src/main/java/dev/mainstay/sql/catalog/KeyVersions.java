@@ -26,7 +26,12 @@ public final class KeyVersions {
         return index.parts().stream().anyMatch(part -> isOutdated(part, catalog));
     }
 
+    /// Returns whether the keys have a faulty form, or were computed by another version of ICU.
     public static boolean isOutdated(Part part, CatalogView catalog) {
+        return hasFaultyKeys(part, catalog) || !part.collator().isCurrent();
+    }
+
+    private static boolean hasFaultyKeys(Part part, CatalogView catalog) {
         return part.keyVersion() == 0
                 && contains(part.type(), type -> needsVersion1(type, catalog), catalog);
     }
@@ -78,12 +83,15 @@ public final class KeyVersions {
         };
     }
 
-    /// Returns the valid indexes of permanent tables that must be rebuilt.
+    /// Returns the valid indexes of permanent tables whose keys have a faulty form.
     public static List<Relation.Index> outdated(CatalogView catalog) {
         return catalog.relations().stream()
                 .filter(table -> table.session() == 0)
                 .flatMap(table -> table.indexes().stream())
-                .filter(index -> index.isValid() && isOutdated(index, catalog))
+                .filter(index ->
+                        index.isValid()
+                                && index.parts().stream()
+                                        .anyMatch(part -> hasFaultyKeys(part, catalog)))
                 .toList();
     }
 }

@@ -119,7 +119,8 @@ public record PastTable(Relation descriptor, CatalogView catalog) {
                             p.areNullsFirst(),
                             p.operatorClass(),
                             p.collation(),
-                            p.keyVersion()));
+                            p.keyVersion(),
+                            p.collator()));
         }
         return new Index(
                 i.oid(),

@@ -7,6 +7,7 @@ import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.kind.TriggerFiring;
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
@@ -262,6 +263,8 @@ public record Relation(
     /// A key column of an index: an attribute number in `column`, or 0 and SQL in `expression`.
     ///
     /// @param keyVersion the version of the key encoding; it changes only when the index is rebuilt
+    /// @param collator the order of the keys, which an operator class such as `text_pattern_ops`
+    ///   makes "C" under any `collation`
     public record Part(
             int column,
             @Nullable String expression,
@@ -270,9 +273,11 @@ public record Relation(
             boolean areNullsFirst,
             int operatorClass,
             int collation,
-            int keyVersion) {
+            int keyVersion,
+            Collator collator) {
 
-        public Part withKeyVersion(int version) {
+        /// Returns the column with the newest forms of its keys.
+        public Part renewed(int version) {
             return new Part(
                     column,
                     expression,
@@ -281,7 +286,8 @@ public record Relation(
                     areNullsFirst,
                     operatorClass,
                     collation,
-                    version);
+                    version,
+                    collator.current());
         }
     }
 

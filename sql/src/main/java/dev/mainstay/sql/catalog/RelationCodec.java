@@ -18,6 +18,7 @@ import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.kind.TriggerFiring;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
 import java.util.Objects;
 import java.util.Set;
@@ -178,6 +179,7 @@ final class RelationCodec {
                 .flag(column.isDropped())
                 .optional(column.missing())
                 .number(column.collation())
+                .uses(Feature.COLLATIONS, Collation.isNew(column.collation()))
                 .number(column.dimensions())
                 .texts(column.settings());
     }
@@ -251,7 +253,10 @@ final class RelationCodec {
                 .number(part.operatorClass())
                 .number(part.collation())
                 .since(Feature.MORE_KEY_TYPES)
-                .number(part.keyVersion());
+                .number(part.keyVersion())
+                .since(Feature.COLLATIONS)
+                .uses(Feature.COLLATIONS, Collation.isNew(part.collation()))
+                .optional(part.collator().isC() ? null : part.collator(), CollationCodec::write);
     }
 
     private static Part part(CatalogFieldReader from) {
@@ -263,7 +268,9 @@ final class RelationCodec {
                 from.flag(),
                 from.number(),
                 from.number(),
-                from.number());
+                from.number(),
+                Objects.requireNonNullElse(
+                        from.optional(CollationCodec::readCollator), Collator.C));
     }
 
     private static void constraint(CatalogFieldWriter to, Constraint constraint) {

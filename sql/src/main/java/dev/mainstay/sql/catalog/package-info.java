@@ -18,6 +18,8 @@
 /// - The past: [PastCatalog], [PastTable].
 /// - Disk format: [CatalogKeys], [NameKeys], [CatalogCodec], [RelationCodec], [RoutineCodec],
 ///   [CatalogFieldWriter], [CatalogFieldReader], [KeyVersions].
+/// - Collations: [Collation], [CollationCatalog], [PredefinedCollations], [LibcLocales],
+///   [CollationCodec].
 /// - Built in: [BuiltInObjects], [SystemRelations], [SystemViews], [ClusterRelations], [EtcdTable].
 @NullMarked
 package dev.mainstay.sql.catalog;

@@ -5,6 +5,7 @@ import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Index;
@@ -21,6 +22,7 @@ import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// ALTER COLUMN … TYPE: changes the column, its default, the indexes and checks over it, and its
 /// values.
@@ -219,6 +221,14 @@ final class AlterColumnType {
                 index -> isOver(index, column) ? withNewType(index, column, relation) : index);
     }
 
+    private boolean hasOtherCollator(Column now) {
+        var collations = CollationCatalog.of(ddl.view());
+        var old = table.before.column(now.number());
+        return !collations
+                .collator(old.type(), old.collation())
+                .equals(collations.collator(now.type(), now.collation()));
+    }
+
     private boolean isOver(Index index, int column) {
         var use =
                 new Reference(index.oid(), BuiltInObjects.CLASS_RELATION, table.draft.oid, column);
@@ -237,6 +247,22 @@ final class AlterColumnType {
                 : OperatorClasses.checked(part.operatorClass(), type, ddl.view());
     }
 
+    private Part retyped(Part part, @Nullable String expression, int type, int collation) {
+        int operatorClass = operatorClass(part, type);
+        var collator = IndexCollations.collator(type, collation, operatorClass, ddl.view());
+        table.needsRewrite |= !collator.equals(part.collator());
+        return new Part(
+                part.column(),
+                expression,
+                type,
+                part.isDescending(),
+                part.areNullsFirst(),
+                operatorClass,
+                collation,
+                part.keyVersion(),
+                collator);
+    }
+
     private Index withNewType(Index index, int column, Relation relation) {
         var parts = new ArrayList<Part>();
         var references = new ArrayList<Reference>();
@@ -244,16 +270,16 @@ final class AlterColumnType {
             var expression = part.expression();
             if (part.column() == column) {
                 var now = relation.column(column);
+                // A key keeps a collation that was written for it.
+                boolean isOwn = part.collation() != table.before.column(column).collation();
                 parts.add(
-                        new Part(
-                                column,
+                        retyped(
+                                part,
                                 null,
                                 now.type(),
-                                part.isDescending(),
-                                part.areNullsFirst(),
-                                operatorClass(part, now.type()),
-                                now.collation(),
-                                part.keyVersion()));
+                                isOwn && now.collation() != 0
+                                        ? part.collation()
+                                        : now.collation()));
             } else if (expression != null) {
                 var key =
                         new StoredSqlWriter(ddl)
@@ -261,16 +287,19 @@ final class AlterColumnType {
                 CreateIndex.requireImmutable(key, "index expression");
                 references.addAll(key.references(index.oid(), relation.oid()));
                 int type = key.expression().type();
+                var analyzer = new Analyzer(ddl.analyzer());
+                var old =
+                        analyzer.readForDeparse(
+                                expression, table.before, DdlExpressionKind.INDEX, 0, -1);
+                int derived = analyzer.collationOf(key.expression(), relation);
+                boolean isOwn = part.collation() != analyzer.collationOf(old, table.before);
+                boolean isCollatable = CollationCatalog.of(ddl.view()).ofType(type) != 0;
                 parts.add(
-                        new Part(
-                                0,
+                        retyped(
+                                part,
                                 key.text(),
                                 type,
-                                part.isDescending(),
-                                part.areNullsFirst(),
-                                operatorClass(part, type),
-                                part.collation(),
-                                part.keyVersion()));
+                                isOwn && isCollatable ? part.collation() : derived));
             } else {
                 parts.add(part);
             }
@@ -284,6 +313,8 @@ final class AlterColumnType {
             references.addAll(condition.references(index.oid(), relation.oid()));
             predicate = condition.text();
         }
+        // Expressions and the predicate may compare or convert by the column's collation.
+        table.needsRewrite |= !references.isEmpty() && hasOtherCollator(relation.column(column));
         // Another overload may compute other keys from the same values.
         table.needsRewrite |=
                 references.stream()

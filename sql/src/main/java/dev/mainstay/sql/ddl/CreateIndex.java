@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.SortBy;
@@ -15,7 +16,6 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.system.IndexColumns;
-import dev.mainstay.sql.system.TypeStorage;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,7 +167,8 @@ final class CreateIndex {
                 collation = table.build().column(column).collation();
             } else {
                 text = key.text();
-                collation = TypeStorage.of(type, ddl.view()).collation();
+                collation =
+                        new Analyzer(ddl.analyzer()).collationOf(key.expression(), table.build());
                 references.addAll(key.references(index, table.oid));
             }
         } else {
@@ -190,7 +191,8 @@ final class CreateIndex {
                 areNullsFirst,
                 operatorClass,
                 collation,
-                ddl.keyVersion());
+                ddl.keyVersion(),
+                IndexCollations.collator(type, collation, operatorClass, ddl.view()));
     }
 
     private static int included(RelationDraft table, IndexElem element) {

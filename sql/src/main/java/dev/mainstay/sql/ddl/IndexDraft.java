@@ -86,7 +86,7 @@ final class IndexDraft {
                 index.parts().stream()
                         .map(part ->
                                 KeyVersions.isOutdated(part, ddl.view())
-                                        ? part.withKeyVersion(ddl.keyVersion())
+                                        ? part.renewed(ddl.keyVersion())
                                         : part)
                         .toList();
         return draft.build();

@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.TableElement.ConstrType;
 import dev.mainstay.sql.ast.TableElement.Constraint;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
@@ -159,7 +160,9 @@ final class KeyConstraintDdl {
                             false,
                             OperatorClasses.of(column.type(), ddl.view()),
                             column.collation(),
-                            ddl.keyVersion()));
+                            ddl.keyVersion(),
+                            CollationCatalog.of(ddl.view())
+                                    .collator(column.type(), column.collation())));
         }
         var included = new ArrayList<Integer>();
         constraint.including().forEach(name -> included.add(column(table, name).number()));

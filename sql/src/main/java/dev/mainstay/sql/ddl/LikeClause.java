@@ -195,7 +195,8 @@ final class LikeClause {
                             part.areNullsFirst(),
                             part.operatorClass(),
                             part.collation(),
-                            ddl.keyVersion()));
+                            ddl.keyVersion(),
+                            part.collator().current()));
         }
         var constraint = constraintOf(index);
         int oid = ddl.newOid();

@@ -124,4 +124,9 @@ final class OperatorClasses {
         }
         return found;
     }
+
+    static String name(int operatorClass) {
+        var row = ROWS.get(operatorClass);
+        return row == null ? "" : row.text("opcname");
+    }
 }

@@ -75,6 +75,7 @@ final class Reindex {
         for (var index : indexes) {
             var updated = IndexDraft.updated(index, ddl);
             if (isSuspect(table, index)
+                    || index.parts().stream().anyMatch(part -> !part.collator().isCurrent())
                     || !ddl.rewrite().hasSameKeys(ddl.rewriteContext(), table, index, updated)) {
                 wrong.add(index);
                 updated = IndexDraft.renumbered(index, ddl);

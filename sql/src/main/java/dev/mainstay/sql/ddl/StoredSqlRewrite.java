@@ -344,7 +344,8 @@ final class StoredSqlRewrite {
                                 part.areNullsFirst(),
                                 part.operatorClass(),
                                 part.collation(),
-                                part.keyVersion()));
+                                part.keyVersion(),
+                                part.collator()));
                 next++;
             }
         }

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.analyze.Analyzer;
-import dev.mainstay.sql.analyze.Collations;
 import dev.mainstay.sql.analyze.PastTables;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.ast.PreparableStmt;
@@ -10,6 +9,7 @@ import dev.mainstay.sql.ast.TableStmt.RefreshMatViewStmt;
 import dev.mainstay.sql.ast.TableStmt.ViewCheckOption;
 import dev.mainstay.sql.ast.TableStmt.ViewStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.deparse.Deparser;
@@ -17,11 +17,9 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.Persistence;
 import dev.mainstay.sql.kind.RelationKind;
-import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.query.RangeEntry;
-import dev.mainstay.sql.system.TypeStorage;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
@@ -111,6 +109,7 @@ final class ViewDdl {
 
     /// Returns the query's result columns, renamed by `names`.
     private List<ColumnDraft> columns(Query query, List<String> names, String what) {
+        var collations = Analyzer.forDefinitions(ddl.analyzer()).collationsOf(query);
         var columns = new ArrayList<ColumnDraft>();
         for (var target : query.targets) {
             if (target.isJunk()) {
@@ -127,7 +126,15 @@ final class ViewDdl {
             int type = expression.type() == Oids.UNKNOWN ? Oids.TEXT : expression.type();
             var column = new ColumnDraft(at + 1, name, type);
             column.typmod = expression.typmod();
-            column.collation = collation(query, expression, type);
+            column.collation = collations.get(at);
+            if (column.collation == 0 && CollationCatalog.of(ddl.view()).ofType(type) != 0) {
+                throw Collator.indeterminate(
+                        what.equals("view")
+                                ? "could not determine which collation to use for view column \"%s\""
+                                        .formatted(name)
+                                : "no collation was derived for column \"%s\" with collatable type %s"
+                                        .formatted(name, new StoredSqlWriter(ddl).typeName(type)));
+            }
             new ColumnTypes(ddl, 0).check(name, type);
             columns.add(column);
         }
@@ -138,22 +145,6 @@ final class ViewDdl {
                             : "too many column names were specified");
         }
         return columns;
-    }
-
-    /// Returns a result column's collation. A plain table column keeps its own.
-    private int collation(Query query, Expr expression, int type) {
-        if (expression instanceof Expr.Collate collate) {
-            return Collations.find(List.of(collate.collation()), ddl.view(), 0);
-        }
-        if (expression instanceof Expr.Var variable
-                && variable.attribute() > 0
-                && query.range.get(variable.entry() - 1) instanceof RangeEntry.Table table) {
-            var relation = table.descriptor(ddl.view());
-            if (relation != null) {
-                return relation.column(variable.attribute()).collation();
-            }
-        }
-        return TypeStorage.of(type, ddl.view()).collation();
     }
 
     private void replace(

@@ -29,6 +29,7 @@
 /// - Roles and privileges: [RoleDdl], [RolePermissions], [GrantDdl], [GrantList], [OwnerGrants],
 ///   [OwnershipDdl].
 /// - DROP: [DropStatements], [DropOwned], [DropPlan], [ObjectRemoval].
+/// - Collations: [IndexCollations].
 /// - Renames and stored SQL: [RenameDdl], [StoredSqlWriter], [StoredSqlRewrite],
 ///   [DomainTextRewrite], [RoutineTextRewrite], [PolicyTextRewrite], [QueryReferences],
 ///   [MissingValues], [CatalogRepair].

@@ -70,7 +70,8 @@ final class ExpressionText {
                 var name = SqlQuoting.literal(out.names.qualified(sequence, false));
                 out.add("nextval(" + name + "::regclass)");
             }
-            case Expr.Collate e -> collate(out, e);
+            case Expr.Collate e when e.input() != null -> write(out, e.argument(), showsImplicit);
+            case Expr.Collate e -> collate(out, e, showsImplicit);
             case Expr.CaseValue _ -> out.add("VALUE");
             case Expr.Default _ -> out.add("DEFAULT");
             case Expr.Relabel _,
@@ -84,11 +85,11 @@ final class ExpressionText {
         }
     }
 
-    private static void collate(SqlWriter out, Expr.Collate collate) {
+    private static void collate(SqlWriter out, Expr.Collate collate, boolean showsImplicit) {
         boolean isWrapped = !out.style.isPretty();
         out.add(isWrapped ? "(" : "");
-        operand(out, collate.argument(), true, collate);
-        out.add(" COLLATE " + SqlQuoting.quote(collate.collation()));
+        operand(out, collate.argument(), showsImplicit, collate);
+        out.add(" COLLATE " + out.names.objects().collation(collate.collation()));
         out.add(isWrapped ? ")" : "");
     }
 

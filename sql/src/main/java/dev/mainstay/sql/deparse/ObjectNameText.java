@@ -1,6 +1,7 @@
 package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.Procedure;
@@ -88,6 +89,12 @@ public final class ObjectNameText {
 
     public String procedure(int namespace, String name) {
         return qualified(namespace, name, catalog.searchPath().contains(namespace));
+    }
+
+    public String collation(int oid) {
+        var collations = CollationCatalog.of(catalog);
+        var collation = collations.get(oid);
+        return qualified(collation.namespace(), collation.name(), collations.isVisible(collation));
     }
 
     private String qualified(int namespace, String name, boolean isVisible) {

@@ -4,8 +4,10 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
@@ -244,5 +246,10 @@ public final class Execution implements AutoCloseable {
             closing.pop().run();
         }
         shared.clear();
+    }
+
+    /// Returns the type of a sort key, under the key's collation.
+    public PgType type(Expr.SortKey key) {
+        return CollatedOperators.collator(key.operator()).applyTo(type(key.expression().type()));
     }
 }

@@ -41,7 +41,7 @@ public final class BuiltInOperators {
 
         /// Returns whether the operator is PostgreSQL's own, so that its name says what it does.
         public boolean isCore() {
-            return Integer.compareUnsigned(oid, Oids.FIRST_USER_OID) < 0;
+            return Integer.compareUnsigned(CollatedOperators.plain(oid), Oids.FIRST_USER_OID) < 0;
         }
 
         Operator inNamespace(int other) {
@@ -85,7 +85,7 @@ public final class BuiltInOperators {
     }
 
     public static @Nullable Operator of(int oid) {
-        return BUILT_IN.byOid.get(oid);
+        return oid < 0 ? CollatedOperators.operator(oid) : BUILT_IN.byOid.get(oid);
     }
 
     public static Operator get(int oid) {

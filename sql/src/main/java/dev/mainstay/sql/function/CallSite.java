@@ -1,5 +1,7 @@
 package dev.mainstay.sql.function;
 
+import dev.mainstay.sql.catalog.Collation;
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Inet;
 import dev.mainstay.sql.type.InetText;
 import dev.mainstay.sql.type.Oids;
@@ -16,12 +18,34 @@ import java.util.List;
 /// @param isVariadic true if the call passes `VARIADIC array` to a function declared `VARIADIC
 ///   "any"`
 /// @param columns the column definition list, if the query has one: `f() AS t(a int)`
+/// @param collation the input collation, and `collator` its rules. Both are set only for a call
+///   whose result they can change
 public record CallSite(
         Env env,
         List<PgType> argumentTypes,
         PgType resultType,
         boolean isVariadic,
-        List<RowColumn> columns) {
+        List<RowColumn> columns,
+        int collation,
+        Collator collator) {
+
+    public CallSite(
+            Env env,
+            List<PgType> argumentTypes,
+            PgType resultType,
+            boolean isVariadic,
+            List<RowColumn> columns) {
+        this(env, argumentTypes, resultType, isVariadic, columns, Collation.DEFAULT, Collator.C);
+    }
+
+    public CallSite withCollation(int oid, Collator rules) {
+        return new CallSite(env, argumentTypes, resultType, isVariadic, columns, oid, rules);
+    }
+
+    /// Returns the type of the first argument under the call's collator.
+    public PgType collatedType() {
+        return collator.applyTo(argumentType(0));
+    }
 
     public CallSite(Env env, List<PgType> argumentTypes, PgType resultType, boolean isVariadic) {
         this(env, argumentTypes, resultType, isVariadic, List.of());

@@ -3,6 +3,7 @@ package dev.mainstay.sql.function;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Bytes;
+import dev.mainstay.sql.type.CollatedCodec;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.Inet;
 import dev.mainstay.sql.type.Interval;
@@ -14,6 +15,7 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.RowId;
+import dev.mainstay.sql.type.TextCodec;
 import dev.mainstay.sql.type.Texts;
 import dev.mainstay.sql.type.TimeTz;
 import dev.mainstay.sql.type.TypeNames;
@@ -29,6 +31,11 @@ import org.jspecify.annotations.Nullable;
 record ValueHash(@Nullable Long seed) {
 
     long of(PgType type, Object value) {
+        if (type.codec() instanceof CollatedCodec(var plain, var collator)
+                && !collator.isDeterministic()
+                && plain.codec() instanceof TextCodec codec) {
+            return bytes(collator.sortKey(codec.comparable(value)));
+        }
         return switch (type.oid()) {
             case Oids.BOOL -> int4((boolean) value ? 1 : 0);
             case Oids.INTERNAL_CHAR -> int4(internalChar((String) value));

@@ -13,6 +13,7 @@
 ///   [Extensions], [Procedure], [ProcedureCatalog], [OperatorCatalog].
 /// - Calling convention: [Fn], [Aggregate], [CallSite], [RowColumn], [Env], [StrictArguments],
 ///   [RoutineCalls], [TriggerCalls].
+/// - Collations: [CollatedOperators], [CollatedFunctions].
 /// - Functions for all types: [CodecFunctions], [ComparisonFunctions], [GeneralFunctions],
 ///   [NameFunctions] with [IdentifierSplitter], and [HashFunctions] with [ValueHash], [JsonHash]
 ///   and [Lookup3].

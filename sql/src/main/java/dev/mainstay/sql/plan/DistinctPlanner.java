@@ -49,7 +49,9 @@ final class DistinctPlanner {
         var equalities = new ArrayList<Integer>();
         var slots = new ArrayList<Expr>();
         var byKey = new HashMap<Expr, Integer>();
-        keys.forEach(key -> byKey.put(key.expression(), key.equality()));
+        // Of two equalities on one expression the plain one, whose number is positive, is the
+        // finer.
+        keys.forEach(key -> byKey.merge(key.expression(), key.equality(), Math::max));
         for (var column : step.layout().columns()) {
             places.add(places.size());
             equalities.add(byKey.getOrDefault(column, 0));

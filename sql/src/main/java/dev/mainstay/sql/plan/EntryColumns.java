@@ -31,7 +31,7 @@ public record EntryColumns(List<Column> ofIndex, List<Column> ofRowKey) {
         var columns = new ArrayList<Column>();
         for (var part : index == null ? List.<Relation.Part>of() : index.parts()) {
             var type = base(part.type(), catalog);
-            var decoder = KeyDecoder.of(type, part.keyVersion());
+            var decoder = KeyDecoder.of(part.collator().applyTo(type), part.keyVersion());
             if (decoder == null) {
                 break;
             }

@@ -142,7 +142,7 @@ final class FastPath {
         for (int i = 0; i < equal.length; i++) {
             var part = primary.parts().get(i);
             if (part.column() == column.attribute() && equal[i] == null) {
-                int family = OperatorFamilies.family(part.operatorClass(), part.type());
+                int family = OperatorFamilies.family(part);
                 if (OperatorFamilies.strategy(operator, family) == OperatorFamilies.EQUAL) {
                     equal[i] = equality(operator, key, value);
                 }

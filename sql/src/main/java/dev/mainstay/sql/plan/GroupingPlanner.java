@@ -49,7 +49,7 @@ final class GroupingPlanner {
         for (var clause : query.groupBy) {
             var key = key(clause.group());
             int position = hasSets ? -1 : keyPositions.getOrDefault(key, -1);
-            if (position < 0) {
+            if (position < 0 || equalities.get(position) != clause.equality()) {
                 position = keys.size();
                 keys.add(key);
                 keyPositions.putIfAbsent(key, position);

@@ -3,6 +3,7 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
@@ -110,13 +111,15 @@ record IndexExpressions(
     /// have the order of the column's own type, even under a class such as `bpchar_ops` on
     /// `varchar`.
     static int family(QueryLevel level, Relation.Part part) {
-        int family = OperatorFamilies.family(part.operatorClass(), part.type());
+        int family = OperatorFamilies.family(part);
         var type = level.planning.context.catalog().type(part.type());
         while (type != null && type.kind() == TypeKind.DOMAIN) {
             type = level.planning.context.catalog().type(type.base());
         }
         boolean isPadded = type != null && type.oid() == Oids.BPCHAR;
-        return LikePrefix.PADDED_FAMILIES.contains(family) && !isPadded ? 0 : family;
+        return LikePrefix.PADDED_FAMILIES.contains(CollatedOperators.plain(family)) && !isPadded
+                ? 0
+                : family;
     }
 
     /// Returns whether the index contains all rows that pass the filters.
@@ -164,7 +167,11 @@ record IndexExpressions(
             List<Path.Order> order, JoinGraph graph, Expr expression, Relation.Part part) {
         var canonical = graph.classes.canonical(expression, 0);
         boolean isKnown = graph.level.bits(canonical) == 0;
-        if (isKnown || order.stream().anyMatch(key -> key.expression().equals(canonical))) {
+        if (isKnown
+                || order.stream()
+                        .anyMatch(key ->
+                                key.expression().equals(canonical)
+                                        && CollatedOperators.isDeterministic(key.family()))) {
             return;
         }
         int family = family(graph.level, part);

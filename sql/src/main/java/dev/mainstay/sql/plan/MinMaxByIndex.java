@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.PlanTree;
 import dev.mainstay.sql.query.Expr;
@@ -133,8 +134,10 @@ final class MinMaxByIndex {
         return !inner.arguments().isEmpty() || hasSort(step.plan()) ? null : step;
     }
 
-    private Query ordered(Expr.AggregateCall call, int sorting) {
-        var argument = call.arguments().getFirst();
+    private Query ordered(Expr.AggregateCall call, int plainSorting) {
+        var collator = Expr.Collate.inputOf(call.arguments().getFirst());
+        int sorting = CollatedOperators.of(plainSorting, collator);
+        var argument = Expr.Collate.unmarked(call.arguments().getFirst());
         var ordered = new Query();
         ordered.range.addAll(query.range);
         ordered.from = query.from;

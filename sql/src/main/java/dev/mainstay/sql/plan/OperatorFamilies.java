@@ -1,6 +1,8 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.seed.Seed;
 import java.util.ArrayList;
@@ -59,11 +61,29 @@ final class OperatorFamilies {
 
     /// Returns the operator's memberships; empty if it is no btree operator.
     static List<Member> of(int operator) {
+        if (operator < 0) {
+            var collator = CollatedOperators.collator(operator);
+            return of(CollatedOperators.plain(operator)).stream()
+                    .map(one ->
+                            new Member(
+                                    CollatedOperators.family(one.family(), collator),
+                                    one.left(),
+                                    one.right(),
+                                    one.strategy(),
+                                    operator))
+                    .toList();
+        }
         return ALL.byOperator.getOrDefault(operator, List.of());
     }
 
     /// Returns the operator's strategy in a family, or 0.
     static int strategy(int operator, int family) {
+        if (family < 0) {
+            // The plain `=` belongs to the families of all deterministic collators.
+            return operator == CollatedOperators.of(operator, CollatedOperators.collator(family))
+                    ? strategy(CollatedOperators.plain(operator), CollatedOperators.plain(family))
+                    : 0;
+        }
         for (var member : of(operator)) {
             if (member.family() == family) {
                 return member.strategy();
@@ -74,13 +94,25 @@ final class OperatorFamilies {
 
     /// Returns the family's operator for these types, or 0.
     static int operator(int family, int left, int right, int strategy) {
-        return ALL.byTypes.getOrDefault(new Slot(family, left, right, strategy), 0);
+        int plain =
+                ALL.byTypes.getOrDefault(
+                        new Slot(CollatedOperators.plain(family), left, right, strategy), 0);
+        return CollatedOperators.of(plain, CollatedOperators.collator(family));
     }
 
     /// Returns the family of an index column, by its operator class or else by its type.
     static int family(int operatorClass, int type) {
         var family = ALL.familyOfClass.get(operatorClass);
         return family != null ? family : ALL.defaultFamily.getOrDefault(type, 0);
+    }
+
+    /// Returns the family of an index column under its collator, or 0 if this node cannot compute
+    /// its keys.
+    static int family(Relation.Part part) {
+        return part.collator().isCurrent()
+                ? CollatedOperators.family(
+                        family(part.operatorClass(), part.type()), part.collator())
+                : 0;
     }
 
     static boolean isEquality(int operator) {
@@ -90,10 +122,12 @@ final class OperatorFamilies {
     /// Returns the family in which the operator is equality, or 0.
     ///
     /// A comparison of a local time with a moment does not count: when clocks change, several local
-    /// times equal one moment, so it proves neither uniqueness nor a sort order.
+    /// times equal one moment, so it proves neither uniqueness nor a sort order. The same holds
+    /// under a nondeterministic collation.
     static int equalityFamily(int operator) {
         for (var member : of(operator)) {
             if (member.strategy() == EQUAL
+                    && CollatedOperators.isDeterministic(operator)
                     && IndexBoundValues.isExact(member.left(), member.right())
                     && IndexBoundValues.isExact(member.right(), member.left())) {
                 return member.family();

@@ -3,6 +3,7 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.plan.tree.IndexCondition.Strategy;
 import dev.mainstay.sql.query.ConditionEquality;
@@ -200,7 +201,7 @@ final class PredicateImplication {
             var known = type == other.type ? Types.of(type) : null;
             return known == null || known.kind() == TypeKind.PSEUDO
                     ? null
-                    : known.codec().compare(value, other.value);
+                    : known.codec().compare(value, other.value, CollatedOperators.collator(family));
         }
 
         private static boolean isInteger(int type) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
@@ -30,7 +31,10 @@ final class Pushdown {
     }
 
     void take(List<PushedCondition> conditions) {
-        if (query.limit != null || query.offset != null || query.groupingSets.size() > 1) {
+        if (query.limit != null
+                || query.offset != null
+                || query.groupingSets.size() > 1
+                || mergesUnequalTexts(query)) {
 
             return;
         }
@@ -40,6 +44,19 @@ final class Pushdown {
                 (GroupingPlanner.isNeeded(query) ? having : where).add(condition.over(results));
             }
         }
+    }
+
+    private static boolean mergesUnequalTexts(Query query) {
+        return mergesUnequalTexts(query.groupBy)
+                || mergesUnequalTexts(query.distinct)
+                || query.windows.stream()
+                        .anyMatch(window -> mergesUnequalTexts(window.partitionBy()));
+    }
+
+    /// Returns whether a key has a nondeterministic collation, so that a condition on the key could
+    /// split a group.
+    static boolean mergesUnequalTexts(List<Query.GroupClause> keys) {
+        return keys.stream().anyMatch(key -> !CollatedOperators.isDeterministic(key.equality()));
     }
 
     /// A condition must drop whole partitions and whole sets of duplicates, or none of them.
@@ -78,7 +95,9 @@ final class Pushdown {
 
     /// Moves HAVING conditions that reference only group keys to WHERE.
     static void moveDown(Query query, List<Expr> having, List<Expr> where) {
-        if (query.groupBy.isEmpty() || query.groupingSets.size() > 1) {
+        if (query.groupBy.isEmpty()
+                || query.groupingSets.size() > 1
+                || mergesUnequalTexts(query.groupBy)) {
             return;
         }
         having.removeIf(condition -> {

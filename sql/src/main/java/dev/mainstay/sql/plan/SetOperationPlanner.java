@@ -67,6 +67,7 @@ final class SetOperationPlanner {
     private static boolean takesConditions(Query.SetOperation operation) {
         return !(operation instanceof Query.SetOperation.Node node)
                 || (node.kind() != SetOperator.EXCEPT
+                        && !Pushdown.mergesUnequalTexts(node.groups())
                         && takesConditions(node.left())
                         && takesConditions(node.right()));
     }
@@ -223,6 +224,7 @@ final class SetOperationPlanner {
         if (part instanceof Query.SetOperation.Node node
                 && node.kind() == SetOperator.UNION
                 && (node.isAll() || !top.isAll())
+                && (node.isAll() || equalities(node).equals(equalities(top)))
                 && node.types().equals(top.types())) {
             collect(node.left(), top, wanted, inputs);
             collect(node.right(), top, wanted, inputs);

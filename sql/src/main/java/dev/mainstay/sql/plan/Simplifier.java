@@ -53,7 +53,7 @@ final class Simplifier {
                     e.argument() instanceof Expr.Const known
                             ? new Expr.Const(e.type(), e.typmod(), known.value(), 0)
                             : e;
-            case Expr.Collate e -> e.argument();
+            case Expr.Collate e -> e.input() == null ? e.argument() : e;
             case Expr.Coalesce e -> coalesce(e);
             case Expr.NullTest e when e.isRow() && e.argument() instanceof Expr.Row row ->
                     conjunction(
@@ -121,7 +121,7 @@ final class Simplifier {
 
     private static Expr folded(PlanContext context, Expr expression, List<Expr> arguments) {
         for (var argument : arguments) {
-            if (!(argument instanceof Expr.Const)) {
+            if (!(Expr.Collate.unmarked(argument) instanceof Expr.Const)) {
                 return expression;
             }
         }

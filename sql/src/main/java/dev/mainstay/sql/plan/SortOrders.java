@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.Oids;
@@ -89,21 +90,30 @@ final class SortOrders {
 
     /// Drops the keys that are constant or repeated.
     List<Expr.SortKey> significant(List<Expr.SortKey> keys) {
-        var seen = new HashSet<Expr>();
-        return keys.stream().filter(key -> isNew(canonical(key.expression()), seen)).toList();
+        var seen = new HashSet<Object>();
+        return keys.stream()
+                .filter(key -> isNew(canonical(key.expression()), key.operator(), seen))
+                .toList();
     }
 
     /// Makes the keys of an order canonical, and drops those that are constant or repeated.
     List<Path.Order> normalized(List<Path.Order> order) {
-        var seen = new HashSet<Expr>();
+        var seen = new HashSet<Object>();
         return order.stream()
                 .map(key -> key.on(canonical(key.expression())))
-                .filter(key -> isNew(key.expression(), seen))
+                .filter(key -> isNew(key.expression(), key.family(), seen))
                 .toList();
     }
 
-    private static boolean isNew(Expr canonical, Set<Expr> seen) {
-        return !isConstant(canonical) && seen.add(canonical);
+    /// @param order an operator or a family. A nondeterministic one leaves ties for a later key on
+    ///   the same expression
+    private static boolean isNew(Expr canonical, int order, Set<Object> seen) {
+        return !isConstant(canonical)
+                && !seen.contains(canonical)
+                && seen.add(
+                        CollatedOperators.isDeterministic(order)
+                                ? canonical
+                                : List.of(canonical, order));
     }
 
     /// Returns the canonical expressions of the significant keys.

@@ -120,7 +120,8 @@ public final class CanonicalExpressions {
             case Expr.CoerceToDomain e ->
                     new Expr.CoerceToDomain(
                             e.argument(), e.type(), e.typmod(), Expr.Form.IMPLICIT_CAST, location);
-            case Expr.Collate e -> new Expr.Collate(e.argument(), e.collation(), location);
+            case Expr.Collate e ->
+                    new Expr.Collate(e.argument(), e.collation(), e.input(), location);
             case Expr.SqlValue e -> new Expr.SqlValue(e.name(), e.type(), e.typmod(), location);
             case Expr.Default e -> new Expr.Default(e.type(), e.typmod(), location);
             case Expr.CaseValue _,

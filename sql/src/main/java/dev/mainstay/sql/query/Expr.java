@@ -1,5 +1,6 @@
 package dev.mainstay.sql.query;
 
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.ValueIdentity;
 import java.util.List;
@@ -327,8 +328,30 @@ public sealed interface Expr {
     /// A cast that changes the type and keeps the value (PostgreSQL's `RelabelType`).
     record Relabel(Expr argument, int type, int typmod, Form form, int location) implements Expr {}
 
-    /// COLLATE. All collations sort alike, so the node is kept only to be deparsed.
-    record Collate(Expr argument, String collation, int location) implements Expr {
+    /// COLLATE, which the planner removes. With `input` it is instead the analyzer's mark on an
+    /// argument, which tells the call its collation (PostgreSQL's `inputcollid`) and stays in the
+    /// plan.
+    ///
+    /// @param collation the oid; 0 in a mark if collations conflict, or if the type takes none
+    record Collate(Expr argument, int collation, @Nullable Collator input, int location)
+            implements Expr {
+
+        /// Returns the collator with which an argument is marked, or else "C".
+        public static Collator inputOf(Expr argument) {
+            return argument instanceof Collate mark && mark.input != null ? mark.input : Collator.C;
+        }
+
+        /// Returns an argument without its mark.
+        public static Expr unmarked(Expr argument) {
+            return argument instanceof Collate mark && mark.input != null
+                    ? mark.argument
+                    : argument;
+        }
+
+        public Collate with(Expr other) {
+            return new Collate(other, collation, input, location);
+        }
+
         @Override
         public int type() {
             return argument.type();

@@ -254,8 +254,7 @@ public final class ExprTree {
             case Expr.Relabel e ->
                     new Expr.Relabel(
                             by.apply(e.argument()), e.type(), e.typmod(), e.form(), e.location());
-            case Expr.Collate e ->
-                    new Expr.Collate(by.apply(e.argument()), e.collation(), e.location());
+            case Expr.Collate e -> e.with(by.apply(e.argument()));
             case Expr.CoerceViaText e ->
                     new Expr.CoerceViaText(
                             by.apply(e.argument()), e.type(), e.typmod(), e.form(), e.location());

@@ -210,7 +210,24 @@ public final class Query {
             FrameExclusion exclusion,
             boolean hasFrame,
             @Nullable String base,
-            boolean isBetween) {}
+            boolean isBetween) {
+
+        public Window withKeys(List<GroupClause> partition, List<GroupClause> order) {
+            return new Window(
+                    name,
+                    partition,
+                    order,
+                    mode,
+                    start,
+                    startOffset,
+                    end,
+                    endOffset,
+                    exclusion,
+                    hasFrame,
+                    base,
+                    isBetween);
+        }
+    }
 
     /// A locking clause such as FOR UPDATE, applied to one range table entry.
     public record RowMark(

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.row;
 
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Json;
-import java.nio.charset.StandardCharsets;
 
 /// Encodes jsonb values as sortable bytes: a byte for the kind, then a scalar's value, or a
 /// container's size and its parts.
@@ -9,32 +9,32 @@ final class JsonbKeys {
 
     private JsonbKeys() {}
 
-    static void write(KeyBuilder sink, Json json) {
+    static void write(KeyBuilder sink, Json json, Collator collator) {
         if (json instanceof Json.Array array && array.size() == 0) {
             // PostgreSQL sorts an outermost empty array before all scalars.
             sink.int1(0);
         } else {
-            value(sink, json);
+            value(sink, json, collator);
         }
     }
 
-    private static void value(KeyBuilder sink, Json json) {
+    private static void value(KeyBuilder sink, Json json, Collator collator) {
         switch (json) {
             case Json.Null _ -> sink.int1(1);
-            case Json.Text(var text) -> sink.int1(2).escaped(text.getBytes(StandardCharsets.UTF_8));
+            case Json.Text(var text) -> CollatedKeys.write(sink.int1(2), text, collator);
             case Json.Numeral(var number) -> NumericKeys.write(sink.int1(3), number);
             case Json.Bool(var isTrue) -> sink.int1(4).int1(isTrue ? 1 : 0);
             case Json.Array(var elements) -> {
                 sink.int1(5).int4(elements.length);
                 for (var element : elements) {
-                    value(sink, element);
+                    value(sink, element, collator);
                 }
             }
             case Json.Members(var keys, var values) -> {
                 sink.int1(6).int4(keys.length);
                 for (int i = 0; i < keys.length; i++) {
-                    sink.escaped(keys[i].getBytes(StandardCharsets.UTF_8));
-                    value(sink, values[i]);
+                    CollatedKeys.write(sink, keys[i], collator);
+                    value(sink, values[i], collator);
                 }
             }
         }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.row;
 
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Bytes;
+import dev.mainstay.sql.type.CollatedCodec;
 import dev.mainstay.sql.type.EnumCodec;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
@@ -20,6 +21,10 @@ public interface KeyDecoder {
     ///
     /// @param version the version of the index's key format
     static @Nullable KeyDecoder of(PgType type, int version) {
+        if (type.codec() instanceof CollatedCodec(_, var collator)) {
+            boolean isText = type.oid() == Oids.TEXT || type.oid() == Oids.VARCHAR;
+            return isText && collator.isDeterministic() ? Source::collatedText : null;
+        }
         if (type.kind() == TypeKind.ENUM && type.codec() instanceof EnumCodec labels) {
             return source -> {
                 int bits = (int) source.number(Integer.BYTES);
@@ -76,6 +81,15 @@ public interface KeyDecoder {
 
         private String text() {
             return new String(escaped(), StandardCharsets.UTF_8);
+        }
+
+        /// Reverses [CollatedKeys#write].
+        private String collatedText() {
+            while (byteAt(position) != 0) {
+                position++;
+            }
+            position++;
+            return text();
         }
 
         /// Reverses [KeyBuilder#escaped].

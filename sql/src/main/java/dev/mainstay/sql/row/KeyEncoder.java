@@ -4,6 +4,8 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Bytes;
+import dev.mainstay.sql.type.CollatedCodec;
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.Inet;
 import dev.mainstay.sql.type.Interval;
@@ -16,6 +18,7 @@ import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.RangeCodec;
 import dev.mainstay.sql.type.RowId;
+import dev.mainstay.sql.type.TextCodec;
 import dev.mainstay.sql.type.TimeTz;
 import dev.mainstay.sql.type.TsQuery;
 import dev.mainstay.sql.type.TsVector;
@@ -46,14 +49,18 @@ public interface KeyEncoder {
     }
 
     private static @Nullable KeyEncoder find(PgType type, int version) {
+        var collator = type.codec() instanceof CollatedCodec codec ? codec.collator() : Collator.C;
         if (type.isArray()) {
-            return (sink, value) -> array(sink, (PgArray) value, version);
+            return (sink, value) -> array(sink, (PgArray) value, version, collator);
+        }
+        if (type.codec() instanceof CollatedCodec(var plain, _) && !isRow(type)) {
+            return collated(plain, version, collator);
         }
         if (type.kind() == TypeKind.ENUM) {
             return (sink, value) -> label(sink, (EnumValue) value, version);
         }
-        if (type.kind() == TypeKind.COMPOSITE || type.oid() == Oids.RECORD) {
-            return (sink, value) -> record(sink, (PgRecord) value, version);
+        if (isRow(type)) {
+            return (sink, value) -> record(sink, (PgRecord) value, version, collator);
         }
         if (type.codec() instanceof RangeCodec range) {
             return new RangeKeys(of(range.element(), version));
@@ -72,6 +79,23 @@ public interface KeyEncoder {
         return scalar(type.oid());
     }
 
+    private static boolean isRow(PgType type) {
+        return type.kind() == TypeKind.COMPOSITE || type.oid() == Oids.RECORD;
+    }
+
+    private static @Nullable KeyEncoder collated(PgType type, int version, Collator collator) {
+        if (type.codec() instanceof TextCodec codec) {
+            return (sink, value) -> CollatedKeys.write(sink, codec.comparable(value), collator);
+        }
+        if (type.kind() == TypeKind.DOMAIN) {
+            var base = Types.of(type.base());
+            return base == null ? null : find(collator.applyTo(base), version);
+        }
+        return type.oid() == Oids.JSONB
+                ? (sink, value) -> JsonbKeys.write(sink, (Json) value, collator)
+                : find(type, version);
+    }
+
     private static @Nullable KeyEncoder scalar(int type) {
         return switch (type) {
             case Oids.BOOL -> (sink, value) -> sink.int1((Boolean) value ? 1 : 0);
@@ -87,7 +111,7 @@ public interface KeyEncoder {
             case Oids.TID -> (sink, value) -> sink.int8(RowId.number(value));
             case Oids.XID8, Oids.PG_LSN, Oids.MACADDR, Oids.MACADDR8 ->
                     (sink, value) -> sink.int8((Long) value);
-            case Oids.JSONB -> (sink, value) -> JsonbKeys.write(sink, (Json) value);
+            case Oids.JSONB -> (sink, value) -> JsonbKeys.write(sink, (Json) value, Collator.C);
             case Oids.TSVECTOR -> (sink, value) -> sink.raw(((TsVector) value).sortKey());
             case Oids.TSQUERY -> (sink, value) -> sink.raw(((TsQuery) value).sortKey());
             case Oids.INET, Oids.CIDR -> (sink, value) -> inet(sink, (Inet) value);
@@ -173,8 +197,8 @@ public interface KeyEncoder {
 
     /// Writes each element behind a 1 (NULL is a 2), then a 0, then the bounds, which order arrays
     /// with equal elements.
-    private static void array(KeyBuilder sink, PgArray array, int version) {
-        var form = of(array.elementType(), version);
+    private static void array(KeyBuilder sink, PgArray array, int version, Collator collator) {
+        var form = of(collator.applyTo(array.elementType()), version);
         for (var element : array.elements()) {
             nullable(sink, form, element);
         }
@@ -188,9 +212,10 @@ public interface KeyEncoder {
         }
     }
 
-    private static void record(KeyBuilder sink, PgRecord row, int version) {
+    private static void record(KeyBuilder sink, PgRecord row, int version, Collator collator) {
         for (int i = 0; i < row.fields().length; i++) {
-            nullable(sink, of(row.types().get(i), version), row.fields()[i]);
+            var type = collator.field(i).applyTo(row.types().get(i));
+            nullable(sink, of(type, version), row.fields()[i]);
         }
         sink.int1(0);
     }

@@ -18,6 +18,9 @@ public interface StoredSqlDisplay {
     /// Formats an index key expression, in parentheses unless it is a function call.
     String key(String sql, Relation relation, boolean isPretty);
 
+    /// Returns the collation that an expression over `relation` derives, or 0.
+    int collation(String sql, Relation relation);
+
     /// Formats the check of a domain.
     String check(UserType domain, UserType.Check check, boolean isPretty);
 

@@ -63,6 +63,7 @@ public final class SystemCatalog implements SystemTables {
         addCached(tables, "pg_type", TypeTables::types);
         addCached(tables, "pg_enum", TypeTables::labels);
         addCached(tables, "pg_namespace", ObjectTables::namespaces);
+        tables.put("pg_collation", CollationRows::read);
         tables.put("pg_authid", ObjectTables::roles);
         tables.put("pg_auth_members", ObjectTables::members);
         tables.put("pg_database", ObjectTables::databases);
@@ -116,10 +117,7 @@ public final class SystemCatalog implements SystemTables {
         seed(tables, "pg_amop", Map.of());
         seed(tables, "pg_amproc", Map.of());
         seed(tables, "pg_cast", Map.of());
-        seed(
-                tables,
-                "pg_collation",
-                Map.of("collowner", owner, "collnamespace", (long) BuiltInObjects.PG_CATALOG));
+
         seed(tables, "pg_language", Map.of("lanowner", owner));
         seed(tables, "pg_opclass", Map.of("opcowner", owner));
         seed(

@@ -45,8 +45,23 @@ public class IndexKeys {
             while (type.kind() == TypeKind.DOMAIN) {
                 type = typeOf.apply(type.base());
             }
-            forms.add(KeyEncoder.of(type, part.keyVersion()));
+            forms.add(
+                    part.collator().isCurrent()
+                            ? KeyEncoder.of(part.collator().applyTo(type), part.keyVersion())
+                            : (_, _) -> {
+                                throw otherCollatorVersion();
+                            });
         }
+    }
+
+    /// Returns the error for keys that this node would compute differently from the stored ones.
+    private SqlException otherCollatorVersion() {
+        return new SqlException(
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "index \"%s\" was built with another version of its collation"
+                                .formatted(index.name()))
+                .withDetail("This node has another version of ICU, and can only read the table.")
+                .withHint("Run the same version on all nodes, and then REINDEX the database.");
     }
 
     public Relation.Index index() {

@@ -66,6 +66,9 @@ public enum Feature {
 
     /// Aggregates, operators and casts that a user defines.
     USER_OPERATORS(3, "a user-defined aggregate, operator or cast"),
+
+    /// Collations other than "default", "C" and "POSIX", and index keys that sort by them.
+    COLLATIONS(3, "this collation"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

@@ -39,15 +39,25 @@ final class AnyArrayCodec implements Codec {
 
     @Override
     public int compare(Object a, Object b) {
+        return compare(a, b, Collator.C);
+    }
+
+    @Override
+    public int compare(Object a, Object b, Collator collator) {
         if (((PgArray) a).elementType().oid() != ((PgArray) b).elementType().oid()) {
             throw new SqlException(
                     SqlState.DATATYPE_MISMATCH, "cannot compare arrays of different element types");
         }
-        return of(a).compare(a, b);
+        return of(a).compare(a, b, collator);
     }
 
     @Override
     public int hash(Object value) {
         return of(value).hash(value);
+    }
+
+    @Override
+    public int hash(Object value, Collator collator) {
+        return of(value).hash(value, collator);
     }
 }

@@ -144,6 +144,11 @@ public record ArrayCodec(PgType element) implements Codec {
     /// Compares the elements in order, then their number, then the dimensions. NULL sorts last.
     @Override
     public int compare(Object a, Object b) {
+        return compare(a, b, Collator.C);
+    }
+
+    @Override
+    public int compare(Object a, Object b, Collator collator) {
         var left = (PgArray) a;
         var right = (PgArray) b;
         var codec = left.elementType().codec();
@@ -151,7 +156,7 @@ public record ArrayCodec(PgType element) implements Codec {
         for (int i = 0; i < end; i++) {
             var x = left.elements()[i];
             var y = right.elements()[i];
-            int order = x == null || y == null ? nulls(x, y) : codec.compare(x, y);
+            int order = x == null || y == null ? nulls(x, y) : codec.compare(x, y, collator);
             if (order != 0) {
                 return order;
             }
@@ -175,10 +180,17 @@ public record ArrayCodec(PgType element) implements Codec {
 
     @Override
     public int hash(Object value) {
+        return hash(value, Collator.C);
+    }
+
+    @Override
+    public int hash(Object value, Collator collator) {
         var array = (PgArray) value;
         int hash = 1;
         for (var part : array.elements()) {
-            hash = 31 * hash + (part == null ? 0 : array.elementType().codec().hash(part));
+            hash =
+                    31 * hash
+                            + (part == null ? 0 : array.elementType().codec().hash(part, collator));
         }
         return hash;
     }

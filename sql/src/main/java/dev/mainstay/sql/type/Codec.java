@@ -33,6 +33,15 @@ public interface Codec {
     /// Returns the same hash for all values that [#compare] finds equal.
     int hash(Object value);
 
+    /// Compares with the texts in the values ordered by a collator.
+    default int compare(Object a, Object b, Collator collator) {
+        return compare(a, b);
+    }
+
+    default int hash(Object value, Collator collator) {
+        return hash(value);
+    }
+
     default boolean isEqual(@Nullable Object a, @Nullable Object b) {
         if (a == null || b == null) {
             return a == null && b == null;

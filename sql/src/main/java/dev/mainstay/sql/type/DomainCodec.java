@@ -35,4 +35,14 @@ public record DomainCodec(int oid, Codec base, int baseTypmod) implements Codec 
     public int hash(Object value) {
         return base.hash(value);
     }
+
+    @Override
+    public int compare(Object a, Object b, Collator collator) {
+        return base.compare(a, b, collator);
+    }
+
+    @Override
+    public int hash(Object value, Collator collator) {
+        return base.hash(value, collator);
+    }
 }

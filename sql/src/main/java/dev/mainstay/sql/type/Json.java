@@ -112,6 +112,10 @@ public sealed interface Json extends Comparable<Json> {
     /// by size first. At the top level an empty array sorts before everything.
     @Override
     default int compareTo(Json other) {
+        return compareTo(other, Collator.C);
+    }
+
+    default int compareTo(Json other, Collator collator) {
         boolean isArray = this instanceof Array;
         boolean isOtherArray = other instanceof Array;
         if (isArray != isOtherArray && !isMembers(this) && !isMembers(other)) {
@@ -119,7 +123,7 @@ public sealed interface Json extends Comparable<Json> {
             int otherSize = other instanceof Array a ? a.size() : 1;
             return size != otherSize ? Integer.compare(size, otherSize) : isArray ? 1 : -1;
         }
-        return compareInside(other);
+        return compareInside(other, collator);
     }
 
     private static boolean isMembers(Json value) {
@@ -137,31 +141,31 @@ public sealed interface Json extends Comparable<Json> {
         };
     }
 
-    private int compareInside(Json other) {
+    private int compareInside(Json other, Collator collator) {
         return switch (this) {
-            case Text a when other instanceof Text b -> Texts.compare(a.value, b.value);
+            case Text a when other instanceof Text b -> collator.compare(a.value, b.value);
             case Numeral a when other instanceof Numeral b -> a.value.compareTo(b.value);
             case Bool a when other instanceof Bool b -> Boolean.compare(a.value, b.value);
-            case Array a when other instanceof Array b -> compare(a, b);
-            case Members a when other instanceof Members b -> compare(a, b);
+            case Array a when other instanceof Array b -> compare(a, b, collator);
+            case Members a when other instanceof Members b -> compare(a, b, collator);
             default -> Integer.compare(rank(), other.rank());
         };
     }
 
-    private static int compare(Array a, Array b) {
+    private static int compare(Array a, Array b, Collator collator) {
         int order = Integer.compare(a.size(), b.size());
         for (int i = 0; order == 0 && i < a.size(); i++) {
-            order = a.elements[i].compareInside(b.elements[i]);
+            order = a.elements[i].compareInside(b.elements[i], collator);
         }
         return order;
     }
 
-    private static int compare(Members a, Members b) {
+    private static int compare(Members a, Members b, Collator collator) {
         int order = Integer.compare(a.size(), b.size());
         for (int i = 0; order == 0 && i < a.size(); i++) {
-            order = Texts.compare(a.keys[i], b.keys[i]);
+            order = collator.compare(a.keys[i], b.keys[i]);
             if (order == 0) {
-                order = a.values[i].compareInside(b.values[i]);
+                order = a.values[i].compareInside(b.values[i], collator);
             }
         }
         return order;

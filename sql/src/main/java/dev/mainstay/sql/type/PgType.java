@@ -49,4 +49,23 @@ public record PgType(
                 isNotNull,
                 codec);
     }
+
+    PgType with(Codec other) {
+        return new PgType(
+                oid,
+                namespace,
+                name,
+                kind,
+                length,
+                category,
+                isPreferred,
+                delimiter,
+                element,
+                array,
+                relation,
+                base,
+                baseTypmod,
+                isNotNull,
+                other);
+    }
 }

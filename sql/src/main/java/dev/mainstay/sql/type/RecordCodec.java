@@ -148,6 +148,11 @@ public record RecordCodec(int type, List<Field> fields) implements Codec {
     /// Compares the fields in order. NULL sorts last.
     @Override
     public int compare(Object a, Object b) {
+        return compare(a, b, Collator.C);
+    }
+
+    @Override
+    public int compare(Object a, Object b, Collator collator) {
         var left = ((PgRecord) a).withoutDropped();
         var right = ((PgRecord) b).withoutDropped();
         int end = Math.min(left.fields().length, right.fields().length);
@@ -165,7 +170,9 @@ public record RecordCodec(int type, List<Field> fields) implements Codec {
             var x = left.fields()[i];
             var y = right.fields()[i];
             int order =
-                    x == null || y == null ? ArrayCodec.nulls(x, y) : type.codec().compare(x, y);
+                    x == null || y == null
+                            ? ArrayCodec.nulls(x, y)
+                            : type.codec().compare(x, y, collator.field(i));
             if (order != 0) {
                 return order;
             }
@@ -180,11 +187,20 @@ public record RecordCodec(int type, List<Field> fields) implements Codec {
 
     @Override
     public int hash(Object value) {
+        return hash(value, Collator.C);
+    }
+
+    @Override
+    public int hash(Object value, Collator collator) {
         var row = ((PgRecord) value).withoutDropped();
         int hash = 1;
         for (int i = 0; i < row.fields().length; i++) {
             var field = row.fields()[i];
-            hash = 31 * hash + (field == null ? 0 : row.types().get(i).codec().hash(field));
+            hash =
+                    31 * hash
+                            + (field == null
+                                    ? 0
+                                    : row.types().get(i).codec().hash(field, collator.field(i)));
         }
         return hash;
     }

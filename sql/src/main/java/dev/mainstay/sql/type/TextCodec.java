@@ -5,9 +5,9 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.CheckedText;
 import java.nio.charset.StandardCharsets;
 
-/// text, varchar, bpchar, name and others that are plain strings. They sort by code points, as
-/// PostgreSQL's collation "C" does.
-class TextCodec implements Codec {
+/// text, varchar, bpchar, name and others that are plain strings. Without a collator they sort by
+/// code points, as PostgreSQL's collation "C" does.
+public class TextCodec implements Codec {
 
     static final TextCodec TEXT = new TextCodec();
 
@@ -61,12 +61,32 @@ class TextCodec implements Codec {
         return value.hashCode();
     }
 
+    /// Returns the text by which a value is compared.
+    public String comparable(Object value) {
+        return (String) value;
+    }
+
+    @Override
+    public int compare(Object a, Object b, Collator collator) {
+        return collator.compare(comparable(a), comparable(b));
+    }
+
+    @Override
+    public int hash(Object value, Collator collator) {
+        return collator.hash(comparable(value));
+    }
+
     /// char(n): keeps its trailing blanks, but ignores them in comparisons.
     private static final class BlankPadded extends TextCodec {
 
         @Override
         public Object parse(String text, int typmod, Formats formats) {
             return Texts.fitBpchar(text, typmod, false);
+        }
+
+        @Override
+        public String comparable(Object value) {
+            return Texts.trimBlanks((String) value);
         }
 
         @Override

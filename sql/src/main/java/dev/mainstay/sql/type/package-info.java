@@ -8,6 +8,7 @@
 /// - Operations on values: [Texts], [Floats], [NumericScale], [RangeOrder], [ValueIdentity],
 ///   [LegacyCrc].
 /// - Memory: [ValueLimit], [ValueSize], [TextSlices].
+/// - Collations: [Collator], [CollatedCodec], [IcuLocale].
 /// - Values: the classes in the table below.
 ///
 /// A value is an immutable Java object, or null for SQL's NULL. Its class follows from its type:

@@ -11,6 +11,7 @@ import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -235,7 +236,8 @@ public final class SampleCatalog {
                 boolean descending = key.endsWith(" desc");
                 int number = number(descending ? key.substring(0, key.length() - 5) : key);
                 int type = columns.get(number - 1).type();
-                parts.add(new Part(number, null, type, descending, descending, 0, 0, 0));
+                parts.add(
+                        new Part(number, null, type, descending, descending, 0, 0, 0, Collator.C));
             }
             int next = oid + 1000 + 1000 * indexes.size();
             indexes.add(

@@ -7,7 +7,6 @@ import dev.mainstay.sql.execute.store.KeyTable;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +40,7 @@ final class ArrayComparison implements Evaluator {
         var arrayType = compiler.baseType(call.array().type());
         test =
                 CallEvaluators.binary(
-                        call.function(),
-                        Oids.BOOL,
+                        call.operator(),
                         compiler.type(call.scalar().type()),
                         compiler.type(
                                 arrayType.element() == 0 ? operator.right() : arrayType.element()),

@@ -2,9 +2,9 @@ package dev.mainstay.sql.execute.expression;
 
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.RowCompareKind;
-import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -172,8 +172,9 @@ final class BooleanEvaluators {
                 ExpressionCompiler compiler) {
             var operator = BuiltInOperators.exact(name, like.left(), like.right());
             return CallEvaluators.binary(
-                    (operator == null ? like : operator).function(),
-                    Oids.BOOL,
+                    CollatedOperators.of(
+                            (operator == null ? like : operator).oid(),
+                            CollatedOperators.collator(like.oid())),
                     compiler.type(left.type()),
                     compiler.type(right.type()),
                     both,

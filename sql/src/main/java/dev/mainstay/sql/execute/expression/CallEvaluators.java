@@ -4,14 +4,18 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.CollatedFunctions;
+import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.function.Fn;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
@@ -38,44 +42,49 @@ final class CallEvaluators {
         if (call.isVariadic() && procedure.variadic() == Oids.ANY) {
             return general(procedure, compiler.call(types, call.type(), true), arguments);
         }
-        return call(procedure, types, call.type(), arguments, compiler);
+        var site = Evaluators.withCollation(compiler.call(types, call.type()), call.arguments());
+        return call(procedure, site, arguments, compiler);
     }
 
     static Evaluator operator(Expr.OperatorCall call, ExpressionCompiler compiler) {
         var arguments = compiler.compile(call.arguments());
         var types = types(call.arguments(), compiler);
         var procedure = BuiltInProcedures.get(call.function());
+        int type = call.kind() == OperatorForm.PLAIN ? call.type() : Oids.BOOL;
+        var site =
+                Evaluators.withCollation(
+                        site(call.operator(), types, type, compiler), call.arguments());
         return switch (call.kind()) {
-            case IS_DISTINCT_FROM -> distinct(arguments, types, procedure, compiler);
-            case NULLIF -> nullIf(arguments, types, procedure, compiler);
-            case PLAIN -> call(procedure, types, call.type(), arguments, compiler);
+            case IS_DISTINCT_FROM -> distinct(arguments, site, procedure, compiler);
+            case NULLIF -> nullIf(arguments, site, procedure, compiler);
+            case PLAIN -> call(procedure, site, arguments, compiler);
         };
     }
 
-    /// Compiles a call of a two-argument function on two evaluators.
+    /// Compiles a call of a comparison operator on two evaluators.
     static Evaluator binary(
-            int function,
-            int type,
-            PgType left,
-            PgType right,
-            Evaluator[] both,
-            ExpressionCompiler in) {
-        return call(BuiltInProcedures.get(function), List.of(left, right), type, both, in);
+            int operator, PgType left, PgType right, Evaluator[] both, ExpressionCompiler in) {
+        var function = BuiltInProcedures.get(BuiltInOperators.get(operator).function());
+        return call(function, site(operator, List.of(left, right), Oids.BOOL, in), both, in);
+    }
+
+    private static CallSite site(
+            int operator, List<PgType> types, int type, ExpressionCompiler compiler) {
+        var site = compiler.call(types, type);
+        return operator < 0 ? site.withCollation(0, CollatedOperators.collator(operator)) : site;
     }
 
     private static Evaluator call(
             Procedure procedure,
-            List<PgType> types,
-            int type,
+            CallSite call,
             Evaluator[] arguments,
             ExpressionCompiler compiler) {
-        if (arguments.length == 2) {
+        if (arguments.length == 2 && call.collator().isC()) {
             var fast = FastOperators.of(procedure.source(), arguments[0], arguments[1]);
             if (fast != null) {
                 return fast;
             }
         }
-        var call = compiler.call(types, type);
         var compiled = general(procedure, call, arguments);
         return isConstant(procedure, arguments, compiler) ? new LazyConstant(compiled) : compiled;
     }
@@ -95,7 +104,7 @@ final class CallEvaluators {
 
     private static Evaluator general(Procedure procedure, CallSite call, Evaluator[] arguments) {
         boolean isStrict = procedure.isStrict();
-        return switch (procedure.implementation()) {
+        return switch (CollatedFunctions.implementation(procedure, call.collator())) {
             case null -> missing(procedure, call, isStrict ? arguments : new Evaluator[0]);
             case Fn.Zero f -> (_, _) -> checkHeap(f.call(call));
             case Fn.One f -> one(f, call, isStrict, arguments[0]);
@@ -198,10 +207,10 @@ final class CallEvaluators {
     }
 
     private static Evaluator distinct(
-            Evaluator[] both, List<PgType> types, Procedure equality, ExpressionCompiler compiler) {
+            Evaluator[] both, CallSite site, Procedure equality, ExpressionCompiler compiler) {
         var a = new PlaceholderEvaluator();
         var b = new PlaceholderEvaluator();
-        var areEqual = call(equality, types, Oids.BOOL, new Evaluator[] {a, b}, compiler);
+        var areEqual = call(equality, site, new Evaluator[] {a, b}, compiler);
         return (left, right) -> {
             a.content = both[0].value(left, right);
             b.content = both[1].value(left, right);
@@ -213,10 +222,10 @@ final class CallEvaluators {
     }
 
     private static Evaluator nullIf(
-            Evaluator[] both, List<PgType> types, Procedure equality, ExpressionCompiler compiler) {
+            Evaluator[] both, CallSite site, Procedure equality, ExpressionCompiler compiler) {
         var a = new PlaceholderEvaluator();
         var b = new PlaceholderEvaluator();
-        var areEqual = call(equality, types, Oids.BOOL, new Evaluator[] {a, b}, compiler);
+        var areEqual = call(equality, site, new Evaluator[] {a, b}, compiler);
         return (left, right) -> {
             var value = both[0].value(left, right);
             a.content = value;
@@ -235,9 +244,11 @@ final class CallEvaluators {
         var procedure = ProcedureCatalog.get(compiler.execution.catalog(), function.function());
         var arguments = compiler.compile(function.arguments());
         var types = types(function.arguments(), compiler);
-        var call = compiler.call(types, function.type());
+        var call =
+                Evaluators.withCollation(
+                        compiler.call(types, function.type()), function.arguments());
         boolean isStrict = procedure.isStrict();
-        if (!(procedure.implementation() instanceof Fn.Rows f)) {
+        if (!(CollatedFunctions.implementation(procedure, call.collator()) instanceof Fn.Rows f)) {
             return (_, _) -> {
                 throw unsupported(procedure, types);
             };

@@ -61,7 +61,10 @@ final class ConditionalEvaluators {
     /// Compiles GREATEST or LEAST, which ignore NULLs.
     static Evaluator minMax(Expr.MinMax minMax, ExpressionCompiler compiler) {
         var arguments = compiler.compile(minMax.arguments());
-        var order = RowOrder.of(compiler.type(minMax.type()));
+        var order =
+                RowOrder.of(
+                        Expr.Collate.inputOf(minMax.arguments().getFirst())
+                                .applyTo(compiler.type(minMax.type())));
         int sign = minMax.isGreatest() ? 1 : -1;
         return (left, right) -> {
             Object best = null;

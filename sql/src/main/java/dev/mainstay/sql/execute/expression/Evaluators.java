@@ -2,6 +2,7 @@ package dev.mainstay.sql.execute.expression;
 
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.RowColumn;
 import dev.mainstay.sql.query.Expr;
 import java.util.List;
@@ -37,5 +38,14 @@ public final class Evaluators {
     public static SetEvaluator compileSet(
             Expr expression, List<RowColumn> columns, Execution execution) {
         return CallEvaluators.set(expression, new ExpressionCompiler(execution, columns));
+    }
+
+    /// Gives a call the collation with which the analyzer has marked its first argument.
+    public static CallSite withCollation(CallSite call, List<Expr> arguments) {
+        return !arguments.isEmpty()
+                        && arguments.getFirst() instanceof Expr.Collate mark
+                        && mark.input() != null
+                ? call.withCollation(mark.collation(), mark.input())
+                : call;
     }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Builtins;
@@ -48,7 +49,8 @@ final class AggregateLookup {
         for (var argument : arguments) {
             types.add(execution.type(argument.type()));
         }
-        return new CallSite(execution.env(), types, execution.type(type));
+        return Evaluators.withCollation(
+                new CallSite(execution.env(), types, execution.type(type)), arguments);
     }
 
     private static Set<Integer> strict() {

@@ -29,6 +29,10 @@ final class AggregateStep {
     private final boolean isDistinct;
     private final Evaluator[] direct;
     private final List<RowOrder.Key> order;
+
+    /// With DISTINCT, the types of the arguments under their collations; else empty.
+    private final List<PgType> equalTypes;
+
     private final int function;
     private final boolean isHypothetical;
     private final boolean isTracked;
@@ -48,6 +52,14 @@ final class AggregateStep {
         call.order().forEach(key -> all.add(key.expression()));
         values = Evaluators.compile(all, execution);
         row = new @Nullable Object[values.length];
+        equalTypes =
+                isDistinct
+                        ? call.arguments().stream()
+                                .map(one ->
+                                        Expr.Collate.inputOf(one)
+                                                .applyTo(execution.type(one.type())))
+                                .toList()
+                        : List.of();
         order = order(call);
         var result = this.call.resultType();
         isTracked = result.length() < 0 || !order.isEmpty();
@@ -62,12 +74,12 @@ final class AggregateStep {
             keys.add(
                     new RowOrder.Key(
                             arguments + i,
-                            execution.type(key.expression().type()),
+                            execution.type(key),
                             key.isDescending(),
                             key.areNullsFirst()));
         }
         for (int i = 0; isDistinct && i < arguments; i++) {
-            keys.add(new RowOrder.Key(i, call.argumentType(i), false, false));
+            keys.add(new RowOrder.Key(i, equalTypes.get(i), false, false));
         }
         return keys;
     }
@@ -81,18 +93,14 @@ final class AggregateStep {
     /// @param limit the heap bytes for sorting the group's rows
     Aggregate.State begin(@Nullable Object[] first, long limit) {
         if (isHypothetical) {
-            return new HypotheticalState(function, call, directValues(first), order);
+            return new HypotheticalState(function, directValues(first), order);
         }
         var state = aggregate.begin(call);
         if (order.isEmpty()) {
             return state;
         }
         return new SortedState(
-                state, directValues(first), order, equalTypes(), arguments, limit, execution);
-    }
-
-    private List<PgType> equalTypes() {
-        return isDistinct ? call.argumentTypes() : List.of();
+                state, directValues(first), order, equalTypes, arguments, limit, execution);
     }
 
     private @Nullable Object[] directValues(@Nullable Object[] first) {

@@ -4,7 +4,6 @@ import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.execute.store.KeyTable;
 import dev.mainstay.sql.execute.store.RowOrder;
 import dev.mainstay.sql.function.Aggregate;
-import dev.mainstay.sql.function.CallSite;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +30,7 @@ final class HypotheticalState implements Aggregate.State {
     private long less;
     private long equal;
 
-    HypotheticalState(
-            int function, CallSite call, @Nullable Object[] direct, List<RowOrder.Key> keys) {
+    HypotheticalState(int function, @Nullable Object[] direct, List<RowOrder.Key> keys) {
         this.function = function;
         columns = direct.length;
         order = new RowOrder(keys);
@@ -42,7 +40,7 @@ final class HypotheticalState implements Aggregate.State {
         System.arraycopy(direct, 0, hypothetical, columns, columns);
         var equalities = new HashableEquality[columns];
         for (int i = 0; i < columns; i++) {
-            equalities[i] = new HashableEquality.OfType(call.argumentType(i));
+            equalities[i] = new HashableEquality.OfType(keys.get(i).type());
         }
         before = new KeyTable(equalities);
     }

@@ -49,7 +49,7 @@ final class SortRows implements Rows {
             columns.add(
                     new RowOrder.Key(
                             slot.column(),
-                            execution.type(slot.type()),
+                            execution.type(key),
                             key.isDescending(),
                             key.areNullsFirst()));
         }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.execute.store;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
@@ -25,6 +26,9 @@ public interface HashableEquality {
         var found = BuiltInOperators.get(operator);
         int left = found.left();
         int right = found.right();
+        if (!CollatedOperators.isDeterministic(operator)) {
+            return new OfType(CollatedOperators.collator(operator).applyTo(Types.get(left)));
+        }
         if (left == right) {
             return ofType(left);
         }

@@ -5,7 +5,9 @@ import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.CollatedFunctions;
 import dev.mainstay.sql.function.Fn;
+import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.seed.Seed;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +25,20 @@ final class FoldAggregates {
                             && row.optional("agginitval") == null
                             && BuiltInProcedures.get(row.oid("aggtransfn")).isStrict();
             if (isFold) {
-                var forward = BuiltInProcedures.get(row.oid("aggtransfn")).source();
+                var forward = BuiltInProcedures.get(row.oid("aggtransfn"));
                 int inverse = row.oid("aggminvtransfn");
                 var backward = inverse == 0 ? "" : BuiltInProcedures.get(inverse).source();
-                builtins.fallbackAggregate(oid, call -> new State(call, find(forward), backward));
+                builtins.fallbackAggregate(
+                        oid, call -> new State(call, find(forward, call), backward));
             }
         }
+    }
+
+    private static Fn.Two find(Procedure function, CallSite call) {
+        return CollatedFunctions.implementation(function, call.collator())
+                        instanceof Fn.Two collated
+                ? collated
+                : find(function.source());
     }
 
     private static Fn.Two find(String source) {

@@ -52,7 +52,7 @@ final class Percentiles {
             if (value == null) {
                 return;
             }
-            lastCount = call.argumentType(0).codec().isEqual(last, value) ? lastCount + 1 : 1;
+            lastCount = call.collatedType().codec().isEqual(last, value) ? lastCount + 1 : 1;
             last = lastCount == 1 ? value : last;
             if (lastCount > bestCount) {
                 best = last;

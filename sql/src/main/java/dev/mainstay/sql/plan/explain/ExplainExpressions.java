@@ -80,7 +80,8 @@ final class ExplainExpressions {
             case Expr.FieldStore e -> "ROW(" + list(e.values(), ", ") + ")";
             case Expr.SqlValue e -> e.name().toUpperCase(java.util.Locale.ROOT);
             case Expr.NextValue e -> "nextval('" + relation(e.sequence()) + "'::regclass)";
-            case Expr.Default _, Expr.Collate _ -> "DEFAULT";
+            case Expr.Collate e -> of(e.argument());
+            case Expr.Default _ -> "DEFAULT";
         };
     }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan.tree;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,9 @@ public final class TidLookup {
                     0,
                     "ctid",
                     0,
-                    List.of(new Relation.Part(CTID, null, Oids.TID, false, false, 0, 0, 0)),
+                    List.of(
+                            new Relation.Part(
+                                    CTID, null, Oids.TID, false, false, 0, 0, 0, Collator.C)),
                     List.of(),
                     true,
                     true,

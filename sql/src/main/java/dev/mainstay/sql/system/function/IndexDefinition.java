@@ -1,15 +1,16 @@
 package dev.mainstay.sql.system.function;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.service.StoredSqlDisplay;
-import dev.mainstay.sql.system.TypeStorage;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// `pg_get_indexdef`: an index as its CREATE INDEX statement.
@@ -23,16 +24,11 @@ record IndexDefinition(
     /// The operator classes that must be named, because they are no type's default.
     private static final Map<Integer, String> NAMED_CLASSES = new HashMap<>();
 
-    private static final Map<Integer, String> COLLATIONS = new HashMap<>();
-
     static {
         for (var row : Seed.of("pg_opclass").rows()) {
             if (!row.isTrue("opcdefault")) {
                 NAMED_CLASSES.put(row.oid("oid"), row.text("opcname"));
             }
-        }
-        for (var row : Seed.of("pg_collation").rows()) {
-            COLLATIONS.put(row.oid("oid"), row.text("collname"));
         }
     }
 
@@ -93,13 +89,10 @@ record IndexDefinition(
         var text = new StringBuilder();
         int own =
                 part.column() == 0
-                        ? TypeStorage.of(part.type(), catalog).collation()
+                        ? texts.collation(Objects.requireNonNull(part.expression()), table)
                         : table.column(part.column()).collation();
         if (part.collation() != 0 && part.collation() != own) {
-            text.append(" COLLATE ")
-                    .append(
-                            IdentifierQuoting.quote(
-                                    COLLATIONS.getOrDefault(part.collation(), "default")));
+            text.append(" COLLATE ").append(CollationCatalog.of(catalog).name(part.collation()));
         }
         var named = NAMED_CLASSES.get(part.operatorClass());
         if (named != null) {

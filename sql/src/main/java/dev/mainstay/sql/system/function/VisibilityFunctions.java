@@ -32,7 +32,6 @@ final class VisibilityFunctions {
                         (call, id) -> isOperatorVisible(call.env().catalog(), oid(id)));
         for (var kind :
                 new String[] {
-                    "collation",
                     "conversion",
                     "opclass",
                     "opfamily",

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Json;
 import java.nio.charset.StandardCharsets;
@@ -52,5 +53,10 @@ final class JsonbCodec implements Codec {
     @Override
     public int hash(Object value) {
         return value.hashCode();
+    }
+
+    @Override
+    public int compare(Object a, Object b, Collator collator) {
+        return ((Json) a).compareTo((Json) b, collator);
     }
 }

@@ -1,0 +1,85 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.catalog.Collation;
+import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.QueryTree;
+import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.type.Oids;
+import org.jspecify.annotations.Nullable;
+
+/// Tells whether a statement can meet any collation that differs from "C". If it cannot, the
+/// analyzer skips [QueryCollations].
+final class CollationUse {
+
+    static final int PG_COLLATION_FOR = 3162;
+
+    private final AnalysisState analysis;
+    private final CollationCatalog collations;
+    private boolean isFound;
+
+    CollationUse(AnalysisState analysis) {
+        this.analysis = analysis;
+        collations = analysis.collations;
+        isFound = !collations.ofDatabase().isC();
+    }
+
+    boolean isIn(Query query) {
+        for (var entry : query.range) {
+            if (entry instanceof RangeEntry.Table table) {
+                visit(table.descriptor(analysis.catalog));
+            } else if (entry instanceof RangeEntry.Subquery view && view.view() != 0) {
+                visit(analysis.catalog.relation(view.view()));
+            }
+        }
+        if (!isFound) {
+            QueryTree.eachSubquery(query, this::isIn);
+            QueryTree.each(query, this::visit);
+            query.viewChecks.forEach(check -> visit(check.condition()));
+        }
+        return isFound;
+    }
+
+    boolean isIn(Expr expression, @Nullable Relation table) {
+        visit(table);
+        visit(expression);
+        return isFound;
+    }
+
+    private void visit(@Nullable Relation table) {
+        for (int i = 0; table != null && !isFound && i < table.columns().size(); i++) {
+            var column = table.columns().get(i);
+            visitCollation(column.collation());
+            visitType(column.type());
+        }
+    }
+
+    private void visit(Expr expression) {
+        visitType(expression.type());
+        switch (expression) {
+            case Expr.Collate _ -> isFound = true;
+            case Expr.FunctionCall call -> isFound |= call.function() == PG_COLLATION_FOR;
+            case Expr.Param parameter -> visitCollation(analysis.collationOf(parameter));
+            case Expr.SubLink link -> isIn(link.query());
+            default -> {}
+        }
+        if (!isFound) {
+            ExprTree.each(expression, this::visit);
+        }
+    }
+
+    private void visitCollation(int oid) {
+        isFound |= oid != 0 && oid != Collation.DEFAULT && oid != Collation.C;
+    }
+
+    private void visitType(int type) {
+        if (type >= Oids.FIRST_USER_OID && !isFound) {
+            int collation = collations.ofType(type);
+            visitCollation(collation);
+            isFound |= collation == 0 && !collations.collator(type, 0).isC();
+        }
+    }
+}

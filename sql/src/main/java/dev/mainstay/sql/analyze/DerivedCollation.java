@@ -1,0 +1,104 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.catalog.Collation;
+import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.Collator;
+import java.util.List;
+
+/// The collation of an expression, and how strongly it applies to the expressions around it.
+/// PostgreSQL: `assign_collations_context`.
+///
+/// @param collation the oid; with CONFLICT the first of the two
+/// @param rival with CONFLICT the second collation, at `location`
+/// @param fields the collations of the fields of an anonymous row, if they are known
+record DerivedCollation(
+        int type,
+        int collation,
+        Strength strength,
+        int rival,
+        int location,
+        List<DerivedCollation> fields) {
+
+    enum Strength {
+        NONE,
+        IMPLICIT,
+        CONFLICT,
+        EXPLICIT
+    }
+
+    static final DerivedCollation NONE = implicit(0, 0, 0);
+
+    static DerivedCollation implicit(int type, int collation, int location) {
+        var strength = collation == 0 ? Strength.NONE : Strength.IMPLICIT;
+        return new DerivedCollation(type, collation, strength, 0, location, List.of());
+    }
+
+    static DerivedCollation ofRow(int type, List<DerivedCollation> fields) {
+        return new DerivedCollation(type, 0, Strength.NONE, 0, 0, List.copyOf(fields));
+    }
+
+    /// Returns the collation to use, or 0 if there is none or a conflict.
+    int usable() {
+        return strength == Strength.CONFLICT ? 0 : collation;
+    }
+
+    DerivedCollation withType(int other) {
+        return new DerivedCollation(other, collation, strength, rival, location, fields);
+    }
+
+    /// Returns the collation that a reference to this value has, from outside its query.
+    DerivedCollation referenced(int referenceType, int at) {
+        return fields.isEmpty() ? implicit(referenceType, usable(), at) : withType(referenceType);
+    }
+
+    /// Combines the collations of two arguments. Throws 42P21 if both are explicit and differ.
+    DerivedCollation merge(DerivedCollation other, CollationCatalog collations) {
+        if (other.strength != strength) {
+            return other.strength.compareTo(strength) > 0 ? other : this;
+        }
+        if (strength == Strength.NONE) {
+            return fields.isEmpty() ? other : this;
+        }
+        if (other.collation == collation || strength == Strength.CONFLICT) {
+            return this;
+        }
+        if (strength == Strength.EXPLICIT) {
+            throw mismatch("explicit", other.collation, collations).at(other.location);
+        }
+        if (collation == Collation.DEFAULT || other.collation == Collation.DEFAULT) {
+            return collation == Collation.DEFAULT ? other : this;
+        }
+        return new DerivedCollation(
+                type, collation, Strength.CONFLICT, other.collation, other.location, List.of());
+    }
+
+    /// Throws 42P21 for a conflict, where values are sorted or grouped.
+    void checkNoConflict(CollationCatalog collations) {
+        if (strength == Strength.CONFLICT) {
+            throw mismatch("implicit", rival, collations)
+                    .withHint(
+                            "You can choose the collation by applying the COLLATE clause to one"
+                                    + " or both expressions.")
+                    .at(location);
+        }
+    }
+
+    private SqlException mismatch(String kind, int other, CollationCatalog collations) {
+        return new SqlException(
+                SqlState.COLLATION_MISMATCH,
+                "collation mismatch between %s collations \"%s\" and \"%s\""
+                        .formatted(
+                                kind,
+                                collations.get(collation).name(),
+                                collations.get(other).name()));
+    }
+
+    /// Returns the collator that orders the expression's values.
+    Collator collator(CollationCatalog collations) {
+        return fields.isEmpty()
+                ? collations.collator(type, usable())
+                : Collator.ofRow(fields.stream().map(field -> field.collator(collations)).toList());
+    }
+}

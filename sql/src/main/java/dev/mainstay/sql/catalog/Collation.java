@@ -1,0 +1,52 @@
+package dev.mainstay.sql.catalog;
+
+import dev.mainstay.sql.type.Collator;
+import org.jspecify.annotations.Nullable;
+
+/// A collation; a row of `pg_collation`.
+///
+/// @param provider `d` for the database's default, `c` for libc, `i` for ICU
+/// @param encoding -1 if the collation suits all encodings
+/// @param locale LC_COLLATE for libc, or ICU's locale
+/// @param ctype LC_CTYPE for libc; only shown
+/// @param version the collator's version when the collation was created or refreshed, or null
+public record Collation(
+        int oid,
+        int namespace,
+        String name,
+        int owner,
+        char provider,
+        boolean isDeterministic,
+        int encoding,
+        String locale,
+        String ctype,
+        @Nullable String version) {
+
+    /// The oid of `pg_collation`.
+    public static final int CLASS = 3456;
+
+    public static final int DEFAULT = 100;
+    public static final int C = 950;
+    private static final int POSIX = 951;
+
+    public static final char LIBC = 'c';
+    public static final char ICU = 'i';
+    public static final int UTF8 = 6;
+
+    /// Returns whether builds before `Feature.COLLATIONS` lack the collation.
+    public static boolean isNew(int oid) {
+        return oid != 0 && oid != DEFAULT && oid != C && oid != POSIX;
+    }
+
+    /// Returns whether CREATE COLLATION has made the collation.
+    public static boolean isUserDefined(int oid) {
+        return oid >= CatalogKeys.FIRST_OID && oid < PredefinedCollations.FIRST_LOCALE_OID;
+    }
+
+    /// Returns the rules of a collation other than the default.
+    public Collator collator() {
+        return provider == ICU
+                ? Collator.of(Collator.Kind.ICU, locale, isDeterministic)
+                : LibcLocales.collator(locale);
+    }
+}

@@ -1,0 +1,33 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.Collator;
+
+/// Chooses the collator by which an index orders a key column.
+final class IndexCollations {
+
+    private IndexCollations() {}
+
+    /// Throws 42P22 if the key needs a collation and has none.
+    static Collator collator(int type, int collation, int operatorClass, CatalogView catalog) {
+        var collator = CollationCatalog.of(catalog).collator(type, collation);
+        if (collator.equals(Collator.INDETERMINATE)) {
+            throw Collator.indeterminate(
+                    "could not determine which collation to use for index expression");
+        }
+        var name = OperatorClasses.name(operatorClass);
+        if (!name.endsWith("_pattern_ops")) {
+            return collator;
+        }
+        if (!collator.isDeterministic()) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "nondeterministic collations are not supported for operator class \"%s\""
+                            .formatted(name));
+        }
+        return Collator.C;
+    }
+}

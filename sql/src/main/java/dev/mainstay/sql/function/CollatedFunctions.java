@@ -1,0 +1,239 @@
+package dev.mainstay.sql.function;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.CollatedCodec;
+import dev.mainstay.sql.type.Collator;
+import dev.mainstay.sql.type.PgArray;
+import dev.mainstay.sql.type.PgType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Lists the built-in functions whose results depend on a collation, and implements them for
+/// collators other than "C". The plain implementations in [Builtins] know of no collation, and pay
+/// nothing for them.
+public final class CollatedFunctions {
+
+    /// @param depends whether the plain implementation is wrong for a collator
+    /// @param implementation makes the implementation from the plain one
+    private record Rule(Predicate<Collator> depends, UnaryOperator<Fn> implementation) {}
+
+    private static final Predicate<Collator> ORDER = Predicate.not(Collator::isC);
+    private static final Predicate<Collator> EQUALITY = Predicate.not(Collator::isDeterministic);
+
+    private static final Map<String, Rule> RULES = new HashMap<>();
+
+    static {
+        addComparisons();
+        addSearches();
+        addCaseConversions();
+    }
+
+    private CollatedFunctions() {}
+
+    public static boolean depends(Procedure function, Collator collator) {
+        var rule = RULES.get(function.source());
+        return rule != null && rule.depends().test(collator);
+    }
+
+    /// Returns whether any collator changes the function.
+    public static boolean isListed(Procedure function) {
+        return RULES.containsKey(function.source());
+    }
+
+    /// Returns the implementation for a call with this collator, which must be in its [CallSite].
+    public static @Nullable Fn implementation(Procedure function, Collator collator) {
+        var plain = function.implementation();
+        var rule = collator.isC() ? null : RULES.get(function.source());
+        return plain == null || rule == null || !rule.depends().test(collator)
+                ? plain
+                : rule.implementation().apply(plain);
+    }
+
+    private static void add(String sources, Predicate<Collator> depends, UnaryOperator<Fn> make) {
+        for (var source : sources.split(" ", -1)) {
+            RULES.put(source, new Rule(depends, make));
+        }
+    }
+
+    private static void two(String sources, Predicate<Collator> depends, Fn.Two function) {
+        add(sources, depends, _ -> function);
+    }
+
+    private static void addComparisons() {
+        for (var name :
+                "text_% name% name%text text%name bpchar% array_% record_% jsonb_% citext_%"
+                        .split(" ", -1)) {
+            two(name.replace("%", "lt"), ORDER, (call, a, b) -> compare(call, a, b) < 0);
+            two(name.replace("%", "le"), ORDER, (call, a, b) -> compare(call, a, b) <= 0);
+            two(name.replace("%", "gt"), ORDER, (call, a, b) -> compare(call, a, b) > 0);
+            two(name.replace("%", "ge"), ORDER, (call, a, b) -> compare(call, a, b) >= 0);
+        }
+        for (var name : "text% name% name%text text%name bpchar% array_% record_%".split(" ", -1)) {
+            two(name.replace("%", "eq"), EQUALITY, (call, a, b) -> compare(call, a, b) == 0);
+            two(name.replace("%", "ne"), EQUALITY, (call, a, b) -> compare(call, a, b) != 0);
+        }
+        two(
+                "bttextcmp btnamecmp btnametextcmp bttextnamecmp bpcharcmp btarraycmp btrecordcmp"
+                        + " jsonb_cmp citext_cmp",
+                ORDER,
+                (call, a, b) -> Integer.signum(compare(call, a, b)));
+        for (var type : List.of("text", "bpchar", "array", "citext")) {
+            two(type + "_larger", ORDER, (call, a, b) -> compare(call, a, b) > 0 ? a : b);
+            two(type + "_smaller", ORDER, (call, a, b) -> compare(call, a, b) < 0 ? a : b);
+        }
+        add(
+                "hashtext hashname hashbpchar",
+                EQUALITY,
+                _ -> (Fn.One) (call, a) -> HashFunctions.hash(call.collatedType(), a));
+        two(
+                "hashtextextended hashnameextended hashbpcharextended",
+                EQUALITY,
+                (call, a, b) ->
+                        HashFunctions.hash(call.collatedType(), a, StrictArguments.int8(b)));
+        add("width_bucket_array", ORDER, CollatedFunctions::overElements);
+        add(
+                "arraycontains arraycontained arrayoverlap array_position array_position_start"
+                    + " array_positions array_remove array_replace hash_array hash_array_extended",
+                EQUALITY,
+                CollatedFunctions::overElements);
+    }
+
+    private static int compare(CallSite call, @Nullable Object a, @Nullable Object b) {
+        return call.argumentType(0)
+                .codec()
+                .compare(Objects.requireNonNull(a), Objects.requireNonNull(b), call.collator());
+    }
+
+    /// Calls a function on arrays whose element type has the call's collator.
+    private static Fn overElements(Fn plain) {
+        return (Fn.Many)
+                (call, arguments) -> {
+                    @Nullable Object[] given = arguments.clone();
+                    for (int i = 0; i < given.length; i++) {
+                        if (given[i] instanceof PgArray array) {
+                            given[i] = retyped(array, call.collator().applyTo(array.elementType()));
+                        }
+                    }
+                    var result =
+                            switch (plain) {
+                                case Fn.One f -> f.call(call, given[0]);
+                                case Fn.Two f -> f.call(call, given[0], given[1]);
+                                case Fn.Many f -> f.call(call, given);
+                                case Fn.Zero _, Fn.Rows _ -> throw new AssertionError(plain);
+                            };
+                    return result instanceof PgArray array
+                                    && array.elementType().codec() instanceof CollatedCodec codec
+                            ? retyped(array, codec.plain())
+                            : result;
+                };
+    }
+
+    private static PgArray retyped(PgArray array, PgType element) {
+        return new PgArray(element, array.lengths(), array.lowerBounds(), array.elements());
+    }
+
+    /// Adds the searches for parts of a text, which PostgreSQL 15 refuses under a nondeterministic
+    /// collation.
+    private static void addSearches() {
+        refuse("textlike textnlike namelike namenlike", "LIKE");
+        refuse(
+                "textpos replace_text split_part text_starts_with text_to_array text_to_array_null"
+                        + " text_to_table text_to_table_null",
+                "substring searches");
+        for (var function : BuiltInProcedures.all()) {
+            if (function.source().matches("regexp_.*|(text|name)(ic)?regex(?!.*support).*")) {
+                refuse(function.source(), "regular expressions");
+            }
+        }
+    }
+
+    private static void refuse(String sources, String what) {
+        add(
+                sources,
+                EQUALITY,
+                plain ->
+                        plain instanceof Fn.Rows
+                                ? (Fn.Rows)
+                                        (call, _) -> {
+                                            throw refusal(call, what);
+                                        }
+                                : (Fn.Many)
+                                        (call, _) -> {
+                                            throw refusal(call, what);
+                                        });
+    }
+
+    private static SqlException refusal(CallSite call, String what) {
+        call.collator()
+                .checkDeterminate(
+                        switch (what) {
+                            case "regular expressions" -> "regular expression";
+                            case "ILIKE" -> what;
+                            default -> "string comparison";
+                        });
+        return new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "nondeterministic collations are not supported for " + what);
+    }
+
+    private static void addCaseConversions() {
+        for (var name : List.of("upper", "lower", "initcap")) {
+            add(
+                    name,
+                    Collator::hasOwnCase,
+                    _ -> (Fn.One) (call, a) -> converted(call, name, StrictArguments.text(a)));
+        }
+        add(
+                "texticlike texticnlike nameiclike nameicnlike",
+                Collator::hasOwnCase,
+                plain ->
+                        (Fn.Two)
+                                (call, a, b) -> {
+                                    if (!call.collator().isDeterministic()) {
+                                        throw refusal(call, "ILIKE");
+                                    }
+                                    return ((Fn.Two) plain)
+                                            .call(
+                                                    call,
+                                                    converted(
+                                                            call, "lower", StrictArguments.text(a)),
+                                                    converted(
+                                                            call,
+                                                            "lower",
+                                                            StrictArguments.text(b)));
+                                });
+    }
+
+    private static @Nullable Object converted(CallSite call, String function, String text) {
+        var icu = call.collator().icu(function + "() function");
+        if (call.collator().kind() == Collator.Kind.LIBC) {
+            return withDottedI(call, function, text);
+        }
+        return switch (function) {
+            case "upper" -> icu.upper(text);
+            case "lower" -> icu.lower(text);
+            default -> icu.capitalize(text);
+        };
+    }
+
+    /// Converts character by character, as the C library does for Turkish.
+    private static String withDottedI(CallSite call, String function, String text) {
+        var plain = (Fn.One) Objects.requireNonNull(Builtins.function(function));
+        // Each character keeps its position.
+        var result = StrictArguments.text(plain.call(call, text)).toCharArray();
+        for (int i = 0; i < result.length; i++) {
+            if (text.charAt(i) == 'i' && result[i] == 'I') {
+                result[i] = 'İ';
+            } else if (text.charAt(i) == 'I' && result[i] == 'i') {
+                result[i] = 'ı';
+            }
+        }
+        return new String(result);
+    }
+}

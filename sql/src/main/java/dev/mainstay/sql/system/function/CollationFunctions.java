@@ -1,0 +1,53 @@
+package dev.mainstay.sql.system.function;
+
+import dev.mainstay.sql.catalog.Collation;
+import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.StrictArguments;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.TypeNames;
+import org.jspecify.annotations.Nullable;
+
+/// The functions that describe collations.
+final class CollationFunctions {
+
+    private CollationFunctions() {}
+
+    static void register(Builtins builtins) {
+        builtins.one("pg_collation_for", (call, _) -> collationFor(call))
+                .one(
+                        "pg_collation_is_visible",
+                        (call, a) -> {
+                            var collations = CollationCatalog.of(call.env().catalog());
+                            var found = collations.find(oid(a));
+                            return found == null ? null : collations.isVisible(found);
+                        })
+                .one(
+                        "pg_collation_actual_version",
+                        (call, a) -> {
+                            var collator =
+                                    CollationCatalog.of(call.env().catalog()).collator(oid(a));
+                            return collator.version().isEmpty() || oid(a) == Collation.DEFAULT
+                                    ? null
+                                    : collator.version();
+                        });
+    }
+
+    private static int oid(@Nullable Object value) {
+        return (int) StrictArguments.int8(value);
+    }
+
+    private static @Nullable Object collationFor(CallSite call) {
+        var catalog = call.env().catalog();
+        var type = call.argumentType(0);
+        if (type.oid() != Oids.UNKNOWN && CollationCatalog.of(catalog).ofType(type.oid()) == 0) {
+            throw new SqlException(
+                    SqlState.DATATYPE_MISMATCH,
+                    "collations are not supported by type " + TypeNames.format(type));
+        }
+        return call.collation() == 0 ? null : CollationCatalog.of(catalog).name(call.collation());
+    }
+}

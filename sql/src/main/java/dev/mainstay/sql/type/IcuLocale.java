@@ -1,0 +1,86 @@
+package dev.mainstay.sql.type;
+
+import com.ibm.icu.lang.UCharacter;
+import com.ibm.icu.text.Collator;
+import com.ibm.icu.text.RawCollationKey;
+import com.ibm.icu.util.ULocale;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.memory.NodeHeap;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Comparison, sort keys and case conversion for one locale. The only class that uses ICU4J.
+/// Thread-safe.
+public final class IcuLocale {
+
+    private static final Map<String, IcuLocale> OPEN = new ConcurrentHashMap<>();
+
+    /// A frozen collator takes a lock for each call, so the threads spread over several.
+    private static final int STRIPES = 16;
+
+    private final ULocale locale;
+    private final Collator[] collators = new Collator[STRIPES];
+    private final String version;
+
+    private IcuLocale(String name) {
+        try {
+            locale = new ULocale(name);
+            var collator = Collator.getInstance(locale);
+            Arrays.setAll(collators, _ -> collator.cloneAsThawed().freeze());
+            version = collator.getVersion().toString().replaceFirst("(\\.0){1,2}$", "");
+        } catch (IllegalArgumentException | UnsupportedOperationException e) {
+            throw new SqlException(
+                            SqlState.INVALID_PARAMETER_VALUE,
+                            "could not open collator for locale \"%s\": U_ILLEGAL_ARGUMENT_ERROR"
+                                    .formatted(name))
+                    .withDetail(String.valueOf(e.getMessage()));
+        }
+    }
+
+    static IcuLocale of(String name) {
+        var known = OPEN.get(name);
+        return known != null ? known : OPEN.computeIfAbsent(name, IcuLocale::new);
+    }
+
+    String version() {
+        return version;
+    }
+
+    private Collator collator() {
+        return collators[(int) (Thread.currentThread().threadId() % STRIPES)];
+    }
+
+    int compare(String a, String b) {
+        return collator().compare(a, b);
+    }
+
+    byte[] sortKey(String text) {
+        reserve(text);
+        var key = collator().getRawCollationKey(text, new RawCollationKey(2 * text.length() + 8));
+        return Arrays.copyOf(key.bytes, key.size);
+    }
+
+    public String upper(String text) {
+        reserve(text);
+        return UCharacter.toUpperCase(locale, text);
+    }
+
+    public String lower(String text) {
+        reserve(text);
+        return UCharacter.toLowerCase(locale, text);
+    }
+
+    public String capitalize(String text) {
+        reserve(text);
+        return UCharacter.toTitleCase(locale, text, null);
+    }
+
+    /// Checks that the heap has room for ICU's buffers, which pass no check while they grow.
+    private static void reserve(String text) {
+        if (text.length() >= NodeHeap.LARGE) {
+            NodeHeap.OF_PROCESS.need(8L * text.length());
+        }
+    }
+}
