@@ -127,9 +127,9 @@ final class SourceChecks {
         if (!largeObjects.equals("0")) {
             findings.error(
                     "large objects",
-                    "not supported, and the database has "
+                    "logical replication does not carry them, and the database has "
                             + largeObjects
-                            + ": store them as bytea");
+                            + ": move it with pg_dump, or store them as bytea");
         }
     }
 

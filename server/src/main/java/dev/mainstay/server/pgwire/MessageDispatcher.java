@@ -43,7 +43,7 @@ final class MessageDispatcher {
                 in.finish();
                 session.sync();
             }
-            case 'F' -> throw SqlException.unsupported("the function call message");
+            case 'F' -> call();
             // Left over from a COPY that failed.
             case 'd', 'c', 'f' -> {}
             default -> throw new UnknownMessageException(type);
@@ -96,6 +96,15 @@ final class MessageDispatcher {
         in.finish();
         session.bind(portal, statement, arguments, formats);
         out.writeEmpty('2');
+    }
+
+    private void call() {
+        int function = in.getInt();
+        var arguments = BindArguments.read(in, "", client.encoding());
+        short format = (short) in.getShort();
+        in.finish();
+        session.call(function, arguments, format);
+        session.sync();
     }
 
     private void describe() throws IOException {

@@ -116,6 +116,15 @@ final class PgClient implements SessionClient {
     }
 
     @Override
+    public void functionResult(ResultColumn column, short format, @Nullable Object value) {
+        captureFormats();
+        boolean isBinary = ValueWriter.isBinary(new short[] {format}, 0);
+        out.begin('V');
+        ValueWriter.write(out, column.type(), isBinary, value, texts, encoding);
+        finish();
+    }
+
+    @Override
     public void complete(String tag) {
         out.begin('C').put(encoding.encodeLossy(tag)).put(0);
         finish();

@@ -29,13 +29,29 @@ final class ValueWriter {
         out.begin('D').putShort(count);
         for (int i = 0; i < count; i++) {
             var value = values[i];
-            if (value == null) {
-                out.putInt(NULL);
-            } else if (isBinary(formats, i)) {
-                writeBinary(out, columns.get(i).type(), value);
-            } else {
-                writeText(out, columns.get(i).type(), value, texts, encoding);
-            }
+            write(
+                    out,
+                    columns.get(i).type(),
+                    value != null && isBinary(formats, i),
+                    value,
+                    texts,
+                    encoding);
+        }
+    }
+
+    static void write(
+            MessageWriter out,
+            PgType type,
+            boolean isBinary,
+            @Nullable Object value,
+            Formats texts,
+            ClientEncoding encoding) {
+        if (value == null) {
+            out.putInt(NULL);
+        } else if (isBinary) {
+            writeBinary(out, type, value);
+        } else {
+            writeText(out, type, value, texts, encoding);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.mainstay.server.pgwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -16,6 +17,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -66,6 +68,31 @@ class JdbcTest {
             }
         }
         return values;
+    }
+
+    /// The driver calls the functions of large objects by the FunctionCall message.
+    @Test
+    void blob_isWrittenAndRead_andAFailedCallFailsTheTransaction() throws SQLException {
+        var bytes = new byte[20_000];
+        new Random(1).nextBytes(bytes);
+        try (var connection = connect()) {
+            run(connection, "create table " + table + " (body oid)");
+            connection.setAutoCommit(false);
+            try (var insert = connection.prepareStatement("insert into " + table + " values (?)")) {
+                insert.setBlob(1, new ByteArrayInputStream(bytes));
+                insert.execute();
+            }
+            connection.commit();
+            try (var statement = connection.createStatement();
+                    var rows = statement.executeQuery("table " + table)) {
+                rows.next();
+                var blob = rows.getBlob(1);
+                assertThat(blob.getBytes(1, (int) blob.length())).isEqualTo(bytes);
+            }
+            var objects = connection.unwrap(PGConnection.class).getLargeObjectAPI();
+            assertThatThrownBy(() -> objects.open(1L)).hasMessageContaining("does not exist");
+            assertThatThrownBy(objects::createLO).hasMessageContaining("is aborted");
+        }
     }
 
     /// The driver prepares a statement at its fifth run and asks for binary values from then on.

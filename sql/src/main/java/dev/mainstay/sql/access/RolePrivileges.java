@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The privileges of one role: its own, PUBLIC's, and those it inherits from other roles.
 /// PostgreSQL's counterpart is `aclmask`.
@@ -122,7 +123,18 @@ public final class RolePrivileges {
     }
 
     /// An object or column whose privileges are checked.
-    public record Target(int catalog, int object, int column, AclKind kind, int owner) {
+    ///
+    /// @param acl the ACL of an object that is stored outside the catalog; else null
+    public record Target(
+            int catalog,
+            int object,
+            int column,
+            AclKind kind,
+            int owner,
+            @Nullable List<Grants.Grant> acl) {
+        public Target(int catalog, int object, int column, AclKind kind, int owner) {
+            this(catalog, object, column, kind, owner, null);
+        }
 
         /// Returns the table of a column.
         public Target whole() {
@@ -211,6 +223,9 @@ public final class RolePrivileges {
 
     /// Returns the object's ACL, or the defaults of its kind.
     public List<Grants.Grant> grants(Target target) {
+        if (target.acl != null) {
+            return target.acl;
+        }
         var grants = catalog.grants(target.catalog, target.object, target.column);
         return grants == null ? Privileges.defaults(target.kind, target.owner) : grants.list();
     }

@@ -164,9 +164,7 @@ public final class CatalogEditor {
         if (isDatabaseLocked || CatalogKeys.isShared(object.key())) {
             return;
         }
-        var key = PgDatabase.key(before.databaseOid());
-        transaction.lock(key.bytes(), RowLockMode.KEY_SHARE, LockWait.BLOCK);
-        if (CatalogStore.decode(key, transaction.getNewest(key.bytes())) == null) {
+        if (!CatalogStore.lockAgainstDrop(transaction, PgDatabase.key(before.databaseOid()))) {
             throw PgDatabase.dropped();
         }
         isDatabaseLocked = true;

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -79,6 +81,12 @@ public final class CatalogStore {
         return row == null
                 ? BuiltInObjects.all().get(key)
                 : CatalogCodec.decode(key.bytes(), row.value(), row.offset());
+    }
+
+    /// Locks a role or a database against its drop. Returns false if it has been dropped already.
+    public static boolean lockAgainstDrop(Transaction transaction, Key shared) {
+        transaction.lock(shared.bytes(), RowLockMode.KEY_SHARE, LockWait.BLOCK);
+        return decode(shared, transaction.getNewest(shared.bytes())) != null;
     }
 
     /// Returns whether any database that is in use has the extension `pg_stat_statements`.

@@ -25,7 +25,7 @@ public record PgDatabase(
         return key(oid);
     }
 
-    static Key key(int oid) {
+    public static Key key(int oid) {
         return CatalogKeys.object(CatalogPrefix.DATABASE, oid);
     }
 

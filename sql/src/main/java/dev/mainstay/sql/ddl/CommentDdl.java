@@ -23,6 +23,10 @@ final class CommentDdl {
     }
 
     void run(CommentStmt statement) {
+        if (statement.objtype() == ObjectType.LARGEOBJECT) {
+            new LargeObjectDdl(ddl).comment(statement.object(), statement.comment());
+            return;
+        }
         var node = find(statement.objtype(), statement.object());
         var text = statement.comment();
         if (text != null && !text.isEmpty()) {

@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.largeobject.LargeObjectWriter;
 import dev.mainstay.sql.table.TableRewrite;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Transaction;
@@ -47,6 +48,7 @@ final class DatabaseCopy {
                         .withHint("Try again when the leader has rebuilt them.");
             }
             ddl.editor.fill(target, copy.template.ownObjects().stream().map(copy::of).toList());
+            LargeObjectWriter.copyAll(reader, ddl.context.transaction(), target);
         } finally {
             transactions.rollback(reader);
         }

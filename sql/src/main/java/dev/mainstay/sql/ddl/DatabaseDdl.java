@@ -14,6 +14,7 @@ import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.largeobject.LargeObjectWriter;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.Objects;
@@ -167,6 +168,7 @@ final class DatabaseDdl {
                 dropRows(database, relation);
             }
         }
+        LargeObjectWriter.discardAll(ddl.context.transaction(), database.oid());
         ddl.editor.empty(database.oid(), objects);
         ddl.view().objects().stream()
                 .filter(object -> describes(object, database))

@@ -48,6 +48,7 @@ final class DropOwned {
             }
             roles.add(role);
         }
+        roles.forEach(new LargeObjectDdl(ddl)::dropOwned);
         var targets = new ArrayList<ObjectAddress>();
         for (var object : List.copyOf(ddl.view().objects())) {
             if (object instanceof Relation table && !roles.contains(table.owner())) {

@@ -24,6 +24,7 @@ import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.largeobject.LargeObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -142,6 +143,7 @@ final class GrantDdl {
             }
             case FUNCTION, PROCEDURE, ROUTINE ->
                     RolePrivileges.routine(new RoutineNames(ddl).get(type, object));
+            case LARGEOBJECT -> new LargeObjectDdl(ddl).target(object);
             default -> throw SqlException.unsupported("GRANT ON " + type.keywords());
         };
     }
@@ -248,7 +250,9 @@ final class GrantDdl {
             changed = supported;
         }
         var known = ddl.view().grants(target.catalog(), target.object(), target.column());
-        if (!changed.grants().isEmpty() || target.column() == 0) {
+        if (target.kind() == AclKind.LARGE_OBJECT) {
+            new LargeObjectDdl(ddl).storeGrants(target.object(), changed.grants());
+        } else if (!changed.grants().isEmpty() || target.column() == 0) {
             ddl.put(
                     new Grants(
                             target.catalog(), target.object(), target.column(), changed.grants()));
@@ -263,7 +267,8 @@ final class GrantDdl {
     }
 
     private void warn(boolean isGrant, boolean isNothing, String name) {
-        var object = name.substring(name.lastIndexOf(' ') + 1);
+        var object =
+                name.startsWith("large object ") ? name : name.substring(name.lastIndexOf(' ') + 1);
         ddl.warn(
                 isGrant
                         ? SqlState.WARNING_PRIVILEGE_NOT_GRANTED
@@ -276,6 +281,9 @@ final class GrantDdl {
     }
 
     private String name(Target target) {
+        if (target.kind() == AclKind.LARGE_OBJECT) {
+            return LargeObject.describe(target.object());
+        }
         if (target.catalog() == BuiltInObjects.CLASS_RELATION) {
             var relation = ddl.view().relation(target.object());
             var kind =

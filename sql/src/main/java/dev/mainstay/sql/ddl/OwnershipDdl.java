@@ -41,10 +41,14 @@ final class OwnershipDdl {
     /// Describes what a role owns and what it was granted, oldest objects first.
     List<String> describeDependents(int role) {
         var lines = describeDependents(role, ddl.view(), ddl.view().objects());
+        var largeObjects = new LargeObjectDdl(ddl);
+        lines.addAll(largeObjects.describeDependents(role));
         for (var database : ddl.editor.newestCommitted().databases()) {
             if (database.oid() != ddl.view().databaseOid()) {
                 var other = ddl.editor.newestCommitted(database.oid());
-                int count = describeDependents(role, other, other.ownObjects()).size();
+                int count =
+                        describeDependents(role, other, other.ownObjects()).size()
+                                + largeObjects.countDependents(role, database.oid());
                 if (count > 0) {
                     lines.add(
                             "%d object%s in database %s"
@@ -160,6 +164,10 @@ final class OwnershipDdl {
             ddl.put(new Namespace(namespace.oid(), namespace.name(), owner));
             return;
         }
+        if (statement.objectType() == ObjectType.LARGEOBJECT) {
+            new LargeObjectDdl(ddl).changeOwner(statement.object(), owner);
+            return;
+        }
         if (statement.objectType() == ObjectType.DATABASE) {
             new DatabaseDdl(ddl).changeOwner(names.getFirst(), owner);
             return;
@@ -243,6 +251,7 @@ final class OwnershipDdl {
                             + role.name()
                             + " because they are required by the database system");
         }
+        new LargeObjectDdl(ddl).reassign(from, to);
         for (var object : List.copyOf(ddl.view().objects())) {
             switch (object) {
                 case Relation r when r.owner() == from -> {

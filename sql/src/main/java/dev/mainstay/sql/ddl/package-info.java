@@ -27,7 +27,7 @@
 ///   [ReplicaIdentityDdl].
 /// - Databases: [DatabaseDdl], [DatabaseOptions], [DatabaseCopy].
 /// - Roles and privileges: [RoleDdl], [RolePermissions], [GrantDdl], [GrantList], [OwnerGrants],
-///   [OwnershipDdl].
+///   [OwnershipDdl], [LargeObjectDdl].
 /// - DROP: [DropStatements], [DropOwned], [DropPlan], [ObjectRemoval].
 /// - Collations: [IndexCollations].
 /// - Renames and stored SQL: [RenameDdl], [StoredSqlWriter], [StoredSqlRewrite],

@@ -16,6 +16,7 @@ import dev.mainstay.sql.function.session.LockFunctions;
 import dev.mainstay.sql.function.session.SequenceFunctions;
 import dev.mainstay.sql.function.session.SessionFunctions;
 import dev.mainstay.sql.function.time.TimeFunctions;
+import dev.mainstay.sql.largeobject.LargeObjectFunctions;
 import dev.mainstay.sql.system.function.CatalogFunctions;
 
 /// Registers the functions that are implemented outside the package `sql.function` itself.
@@ -31,6 +32,7 @@ public final class FunctionLibrary implements Builtins.Library {
         UuidFunctions.register(builtins);
         FormatFunctions.register(builtins);
         JsonFunctions.register(builtins);
+        LargeObjectFunctions.register(builtins);
         LockFunctions.register(builtins);
         MemberFunctions.register(builtins);
         SlotFunctions.register(builtins);

@@ -12,6 +12,7 @@ import dev.mainstay.sql.execute.expression.ConstantFolding;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.Volatility;
+import dev.mainstay.sql.largeobject.LargeObjectFunctions;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -186,16 +187,21 @@ final class RoutineExpression {
         return ErrorContext.within(placed(error, text), "SQL expression \"" + text + "\"");
     }
 
-    /// Returns true if the expression calls a user's function that is not VOLATILE, and so reads
-    /// with its caller's snapshot.
+    /// Returns true if the expression calls a function that reads with its caller's snapshot: a
+    /// user's function that is not VOLATILE, or one that reads a large object.
     private static boolean callsStableFunction(Expr expression, CatalogView catalog) {
         return ExprTree.contains(
                 expression,
                 part ->
                         part instanceof Expr.FunctionCall call
-                                && BuiltInProcedures.of(call.function()) == null
-                                && ProcedureCatalog.get(catalog, call.function()).volatility()
-                                        != Volatility.VOLATILE);
+                                && usesSnapshot(call.function(), catalog));
+    }
+
+    private static boolean usesSnapshot(int function, CatalogView catalog) {
+        var builtIn = BuiltInProcedures.of(function);
+        return builtIn == null
+                ? ProcedureCatalog.get(catalog, function).volatility() != Volatility.VOLATILE
+                : LargeObjectFunctions.USING_SNAPSHOT.contains(builtIn.source());
     }
 
     private void analyze(Frame frame) {

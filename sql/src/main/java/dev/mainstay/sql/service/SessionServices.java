@@ -15,4 +15,5 @@ public record SessionServices(
         ReplicationSlots slots,
         SubscriptionWorkers subscriptionWorkers,
         MemberSettings memberSettings,
+        LargeObjectHost largeObjects,
         Progress progress) {}

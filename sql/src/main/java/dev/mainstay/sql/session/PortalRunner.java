@@ -116,7 +116,7 @@ final class PortalRunner {
             compiled.prepared().check();
         }
         checkFormats(compiled, formats);
-        var values = read(compiled, arguments);
+        var values = read(context, compiled, arguments);
         var portal = newPortal(name, compiled, values, formats, Portal.Options.NONE);
         context.portals.add(portal);
     }
@@ -137,19 +137,20 @@ final class PortalRunner {
         return new SqlException(SqlState.PROTOCOL_VIOLATION, message);
     }
 
-    private @Nullable Object[] read(CompiledStatement compiled, BoundArguments arguments) {
+    static @Nullable Object[] read(
+            SessionContext context, CompiledStatement compiled, BoundArguments arguments) {
         var types = compiled.parameterTypes();
         if (types.isEmpty()) {
             return Session.NO_ARGUMENTS;
         }
         @Nullable Object[] values = new @Nullable Object[types.size()];
         for (int i = 0; i < values.length; i++) {
-            values[i] = arguments.read(i, type(types.get(i)), context.env.formats());
+            values[i] = arguments.read(i, type(context, types.get(i)), context.env.formats());
         }
         return values;
     }
 
-    private PgType type(int oid) {
+    private static PgType type(SessionContext context, int oid) {
         var type = context.view().type(oid);
         if (type == null) {
             throw new SqlException(

@@ -280,6 +280,16 @@ public final class Session implements AutoCloseable {
         context.interrupts.run(() -> portals.execute(portal, max));
     }
 
+    /// Handles FunctionCall.
+    ///
+    /// @param format the format of the result: 0 for text, 1 for binary
+    public void call(int function, BoundArguments arguments, short format) {
+        activity.run(null);
+        context.lostCommits.report();
+        context.interrupts.runTimed(
+                () -> new FunctionCallMessage(context).run(function, arguments, format));
+    }
+
     public void closeStatement(String name) {
         context.statements.remove(name);
     }

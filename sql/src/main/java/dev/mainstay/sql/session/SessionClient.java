@@ -21,6 +21,11 @@ public interface SessionClient {
 
     void row(List<ResultColumn> columns, short[] formats, @Nullable Object[] values);
 
+    /// Sends FunctionCallResponse.
+    default void functionResult(ResultColumn column, short format, @Nullable Object value) {
+        throw SqlException.unsupported("a function call of this client");
+    }
+
     /// Sends CommandComplete, with a tag such as `INSERT 0 1`.
     void complete(String tag);
 

@@ -138,6 +138,7 @@ final class SessionContext {
                         slots,
                         new SubscriptionSignals(this),
                         new AlterNode(this),
+                        new SessionLargeObjects(this),
                         progress);
         this.engineServices = node.engine().services(env, databaseOid);
         this.interrupts = new InterruptScope(this);

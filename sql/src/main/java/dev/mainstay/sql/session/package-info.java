@@ -7,11 +7,11 @@
 ///   parser, planner and executor.
 /// - The path of a statement: [StatementSource], [StatementCompiler], [CompiledStatement],
 ///   [NamedStatements], [Portal], [Portals], [PortalRunner], [StatementDispatcher],
-///   [RunningStatement], [CommandTag].
+///   [RunningStatement], [CommandTag], [FunctionCallMessage].
 /// - Utility statements: the classes named `…Command` and `…Commands`, [FreshTable], [AlterNode].
 /// - Session state: [SessionContext], [SessionState], [SessionEnv], [SessionRole],
 ///   [InitialSettings], [SearchPath], [ReadMode], [SessionAsOf], [TemporarySchema],
-///   [HeldAdvisoryLocks].
+///   [HeldAdvisoryLocks], [SessionLargeObjects].
 /// - Transactions: [TransactionBlock], [Savepoint], [SessionPhases], [CommitWait],
 ///   [LostCommitReport].
 /// - Calling functions: [SessionRoutineHost], [RoutineSessionState], [SuspendedQuery],

@@ -40,6 +40,7 @@ final class SettingEffects {
                     "extra_float_digits",
                     "idle_in_transaction_session_timeout",
                     "idle_session_timeout",
+                    "lo_compat_privileges",
                     "lock_timeout",
                     "logical_decoding_work_mem",
                     "maintenance_work_mem",

@@ -29,6 +29,7 @@ public final class SystemCatalog implements SystemTables {
         var described = env.catalog().relation(relation);
         var table = described == null ? null : TABLES.get(name(described));
         var rows = new ArrayList<@Nullable Object[]>();
+        var scan = new SystemScan(pins, env, rows::add);
         if (described != null && described.sequence() != null) {
             var state = env.engine().sequences().state(relation);
             rows.add(
@@ -38,9 +39,13 @@ public final class SystemCatalog implements SystemTables {
                             .flag(state.isCalled())
                             .build());
         } else if (table != null) {
-            table.read(new SystemScan(pins, env, rows::add));
+            table.read(scan);
         }
-        return rows.iterator();
+        var stored =
+                described == null || described.sequence() != null
+                        ? null
+                        : LargeObjectRows.of(name(described), scan, rows);
+        return stored == null ? rows.iterator() : stored;
     }
 
     private static String name(Relation relation) {

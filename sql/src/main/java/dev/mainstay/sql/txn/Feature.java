@@ -69,6 +69,12 @@ public enum Feature {
 
     /// Collations other than "default", "C" and "POSIX", and index keys that sort by them.
     COLLATIONS(3, "this collation"),
+
+    /// The keys of large objects.
+    LARGE_OBJECTS(3, "a large object"),
+
+    /// Values of `ctid`, which tables may store, and rows that carry their `xmin`.
+    SYSTEM_COLUMNS(3, "this system column"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

@@ -14,6 +14,7 @@ final class Savepoints {
     private final ReadSet readSet;
     private final OwnedLocks locks;
     private final TablesInUse tables;
+    private final LargeObjectDescriptors largeObjects;
     private final List<Mark> marks = new ArrayList<>();
 
     private record Mark(
@@ -22,23 +23,18 @@ final class Savepoints {
             DeferredChecks.State deferred,
             long moves,
             ReadSet.State relied,
-            long locks) {}
+            long locks,
+            long largeObjects) {}
 
-    Savepoints(
-            WriteBuffer buffer,
-            PrivateRanges privateRanges,
-            DeferredChecks deferred,
-            RowMoves moves,
-            ReadSet readSet,
-            OwnedLocks locks,
-            TablesInUse tables) {
-        this.tables = tables;
-        this.buffer = buffer;
+    Savepoints(Transaction transaction, PrivateRanges privateRanges) {
         this.privateRanges = privateRanges;
-        this.deferred = deferred;
-        this.moves = moves;
-        this.readSet = readSet;
-        this.locks = locks;
+        tables = transaction.tables();
+        buffer = transaction.buffer;
+        deferred = transaction.deferred();
+        moves = transaction.moves();
+        readSet = transaction.readSet();
+        locks = transaction.locks;
+        largeObjects = transaction.snapshots().largeObjects();
     }
 
     int mark() {
@@ -50,7 +46,8 @@ final class Savepoints {
                         deferred.mark(),
                         moves.mark(),
                         readSet.mark(),
-                        locks.mark()));
+                        locks.mark(),
+                        largeObjects.mark()));
         return marks.size() - 1;
     }
 
@@ -63,6 +60,7 @@ final class Savepoints {
         privateRanges.rollbackTo(mark.privateRanges);
         deferred.rollbackTo(mark.deferred);
         moves.rollbackTo(mark.moves);
+        largeObjects.rollbackTo(mark.largeObjects);
 
         if (!isReadRelied) {
             // Other transactions may change what only the undone work depended on.

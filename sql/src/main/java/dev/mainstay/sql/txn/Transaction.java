@@ -86,7 +86,7 @@ public final class Transaction {
         pendingLocks = new PendingLocks(this, store, this::isOwn);
         moves = new RowMoves(this, store, privateRanges, collectionLimit());
 
-        savepoints = new Savepoints(buffer, privateRanges, deferred, moves, readSet, locks, tables);
+        savepoints = new Savepoints(this, privateRanges);
     }
 
     public ReplicatedStore store() {

@@ -3,11 +3,14 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The snapshots of one transaction: that of the current statement, and those of suspended portals
-/// and of statements that are calling a function. Not thread-safe.
+/// The snapshots of one transaction: that of the current statement, and those of suspended portals,
+/// of open large objects, and of statements that are calling a function. Not thread-safe.
 public final class TransactionSnapshots {
 
     /// The saved state of a statement that is calling a function or trigger.
@@ -17,6 +20,13 @@ public final class TransactionSnapshots {
 
     /// Those of the kept snapshots that only a loop over a query needs; see [#lend].
     private final List<StatementSnapshot> lent = new ArrayList<>(0);
+
+    /// How often each view is pinned, and the pinned views that nothing else needs any more.
+    private final Map<ReadView, Integer> pins = new HashMap<>();
+
+    private final List<ReadView> onlyPinned = new ArrayList<>(0);
+
+    private final LargeObjectDescriptors largeObjects = new LargeObjectDescriptors(this);
 
     private @Nullable StatementSnapshot current;
 
@@ -101,7 +111,7 @@ public final class TransactionSnapshots {
 
     void begin(ReadView view, int command) {
         closeCurrent();
-        if (kept.isEmpty() && entered == 0) {
+        if (kept.isEmpty() && pins.isEmpty() && entered == 0) {
             sinceNanos = System.nanoTime();
         }
         current = new StatementSnapshot(view, command);
@@ -111,7 +121,48 @@ public final class TransactionSnapshots {
 
     private void closeCurrent() {
         if (current != null && !isKept) {
-            current.view().close();
+            release(current.view());
+        }
+    }
+
+    private void release(ReadView view) {
+        if (pins.containsKey(view)) {
+            onlyPinned.add(view);
+        } else {
+            view.close();
+        }
+    }
+
+    public LargeObjectDescriptors largeObjects() {
+        return largeObjects;
+    }
+
+    /// Returns the current snapshot, whose view stays open at least until [#unpin]. Unlike loans,
+    /// pins may end in any order.
+    StatementSnapshot pin() {
+        pins.merge(current().view(), 1, Integer::sum);
+        return current();
+    }
+
+    void unpin(StatementSnapshot snapshot) {
+        var view = snapshot.view();
+        var left = pins.computeIfPresent(view, (_, count) -> count == 1 ? null : count - 1);
+        if (left == null && onlyPinned.remove(view)) {
+            view.close();
+        }
+    }
+
+    /// Runs `work` with a pinned snapshot as the current one. Throws 72000 if it has expired.
+    public <T> T withPinned(StatementSnapshot snapshot, Supplier<T> work) {
+        if (!pins.containsKey(snapshot.view())) {
+            throw SnapshotTooOld.error();
+        }
+        var present = current;
+        current = snapshot;
+        try {
+            return work.get();
+        } finally {
+            current = present;
         }
     }
 
@@ -157,7 +208,7 @@ public final class TransactionSnapshots {
             if (current != null && current.view() == snapshot.view()) {
                 isKept = false;
             } else {
-                snapshot.view().close();
+                release(snapshot.view());
             }
         }
     }
@@ -177,7 +228,7 @@ public final class TransactionSnapshots {
 
     /// Whether a statement other than the current one may continue later.
     boolean hasOthers() {
-        return entered > 0 || !kept.isEmpty();
+        return entered > 0 || !kept.isEmpty() || !pins.isEmpty();
     }
 
     /// Interrupts the current statement for a function or trigger. Other statements may begin and
@@ -200,6 +251,9 @@ public final class TransactionSnapshots {
     }
 
     void close() {
+        pins.clear();
+        onlyPinned.forEach(ReadView::close);
+        onlyPinned.clear();
         closeCurrent();
         kept.forEach(one -> one.view().close());
         kept.clear();

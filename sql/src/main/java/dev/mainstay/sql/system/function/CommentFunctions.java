@@ -5,6 +5,8 @@ import static dev.mainstay.sql.system.function.ResultValues.oid;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.largeobject.LargeObject;
+import dev.mainstay.sql.largeobject.LargeObjectReader;
 import dev.mainstay.sql.system.BuiltInComments;
 import dev.mainstay.sql.type.Oids;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,10 @@ final class CommentFunctions {
     }
 
     private static @Nullable String of(CallSite call, int catalog, int object, int column) {
+        if (catalog == LargeObject.CLASS) {
+            var found = LargeObjectReader.ofStatement(call.env()).comments(object).iterator();
+            return found.hasNext() ? found.next().text() : null;
+        }
         var text = call.env().catalog().comment(catalog, object, column);
         return text == null ? BuiltInComments.of(catalog, object, column) : text;
     }

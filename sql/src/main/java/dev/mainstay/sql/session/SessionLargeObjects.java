@@ -1,0 +1,18 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.largeobject.LargeObjectWriter;
+import dev.mainstay.sql.service.LargeObjectHost;
+
+/// The session's implementation of [LargeObjectHost].
+record SessionLargeObjects(SessionContext context) implements LargeObjectHost {
+    @Override
+    public void checkWritable(String function) {
+        context.asOf.checkPresent(function);
+        context.block.checkWritable(function);
+    }
+
+    @Override
+    public int newOid() {
+        return LargeObjectWriter.newOid(context.node.transactions());
+    }
+}
