@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
+import dev.mainstay.sql.analyze.BoundParameters;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TypeResolver;
@@ -50,6 +51,8 @@ import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.service.Publishers;
 import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.session.Engine;
+import dev.mainstay.sql.session.Engine.Prepared;
+import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.subscription.RemoteRelation;
@@ -336,12 +339,13 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public long executeDdl(StatementSource source, StatementContext work) {
+    public long executeDdl(
+            StatementSource source, BoundParameters parameters, StatementContext work) {
         if (source.statement() instanceof SessionStmt maintenance) {
             runMaintenance(maintenance, work);
             return -1;
         }
-        return DdlExecutor.run(source.statement(), ddl(work));
+        return DdlExecutor.run(source.statement(), parameters, ddl(work));
     }
 
     @Override
@@ -414,7 +418,7 @@ public final class SqlEngine implements Engine {
             case SessionStmt.ReindexStmt reindex ->
                     new ReindexAndCluster(work.env(), work.transaction())
                             .reindex(reindex, ddl(work));
-            default -> DdlExecutor.run(statement, ddl(work));
+            default -> DdlExecutor.run(statement, BoundParameters.NONE, ddl(work));
         }
     }
 

@@ -149,10 +149,16 @@ public final class Analyzer {
     /// Returns the new value of the variable `container` after `value` is assigned to a part of it.
     ///
     /// @param steps the subscripts and fields that select the part
-    public Expr store(Expr container, String name, List<Indirection> steps, Expression value) {
+    public Expr store(Expr container, String name, List<Indirection> steps, Expr value) {
         return collated(
                 null,
                 () -> RoutineExpressionAnalyzer.store(analysis, container, name, steps, value));
+    }
+
+    /// Analyzes an expression of a routine, and leaves a literal or a row without a type. Returns
+    /// null if the expression must run as a query.
+    public @Nullable Expr analyzeUncoerced(Expression expression) {
+        return guarded(() -> RoutineExpressionAnalyzer.uncoerced(analysis, expression));
     }
 
     /// Does the same as [#analyzeExpression] for SQL that is stored in the catalog. Unqualified

@@ -51,6 +51,10 @@ public record AnalyzerContext(
                 catalog, formats, parameterTypes, variables, schemas, told, past);
     }
 
+    AnalyzerContext withParameters(List<Integer> types, @Nullable VariableResolver named) {
+        return new AnalyzerContext(catalog, formats, types, named, schemas, relations, past);
+    }
+
     public AnalyzerContext withPast(PastTables tables) {
         return new AnalyzerContext(
                 catalog, formats, parameterTypes, variables, schemas, relations, tables);

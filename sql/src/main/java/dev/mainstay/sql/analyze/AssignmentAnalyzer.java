@@ -127,6 +127,12 @@ final class AssignmentAnalyzer {
         return field(scope, container, slot, name, steps, value, location);
     }
 
+    /// Returns a placeholder for the old value of the element or field that is being assigned. It
+    /// includes the statement's earlier assignments to the same column.
+    private static Expr oldPart(int type, int typmod) {
+        return new Expr.CaseValue(type, typmod);
+    }
+
     private static Expr last(
             QueryScope scope, Slot slot, Expr value, int location, boolean isElement) {
         var coerced =
@@ -174,7 +180,7 @@ final class AssignmentAnalyzer {
         var inner =
                 inside(
                         scope,
-                        read,
+                        oldPart(read.type(), typmod),
                         new Slot(slot.name(), read.type(), typmod),
                         rest,
                         value,
@@ -214,11 +220,11 @@ final class AssignmentAnalyzer {
         for (int i = 0; fields != null && i < fields.size(); i++) {
             var field = fields.get(i);
             if (field.name().equals(name)) {
-                var read = new Expr.Field(container, i + 1, field.type(), field.typmod(), location);
+
                 var inner =
                         inside(
                                 scope,
-                                read,
+                                oldPart(field.type(), field.typmod()),
                                 new Slot(name, field.type(), field.typmod()),
                                 steps.subList(1, steps.size()),
                                 value,

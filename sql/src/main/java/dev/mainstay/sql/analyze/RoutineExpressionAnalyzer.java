@@ -2,6 +2,7 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.Expression.Indirection;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
@@ -52,15 +53,23 @@ final class RoutineExpressionAnalyzer {
         return whole == null ? byText : whole;
     }
 
+    /// See [Analyzer#analyzeUncoerced].
+    static @Nullable Expr uncoerced(AnalysisState analysis, Expression expression) {
+        return analyze(analysis, expression);
+    }
+
     /// See [Analyzer#store].
     static Expr store(
             AnalysisState analysis,
             Expr container,
             String name,
             List<Indirection> steps,
-            Expression value) {
+            Expr value) {
         var scope = new QueryScope(analysis, null);
-        var written = ExpressionAnalyzer.analyze(scope, value, ExpressionKind.SELECT_TARGET);
-        return AssignmentAnalyzer.store(scope, container, name, steps, written);
+        var stored = AssignmentAnalyzer.store(scope, container, name, steps, value);
+        if (scope.query.hasSubLinks) {
+            throw SqlException.unsupported("a subquery in the subscript of an assignment");
+        }
+        return stored;
     }
 }

@@ -29,7 +29,7 @@ final class SelectAnalyzer {
     private static Query select(QueryScope scope, SelectStmt select) {
         var query = scope.query;
         CteAnalyzer.analyze(scope, select.withClause());
-        checkInto(scope, select);
+        checkInto(select);
         scope.windows.addAll(select.windowClause());
         FromAnalyzer.analyze(scope, select.fromClause());
         query.targets =
@@ -69,9 +69,9 @@ final class SelectAnalyzer {
         return query;
     }
 
-    private static void checkInto(QueryScope scope, SelectStmt select) {
+    private static void checkInto(SelectStmt select) {
         var into = select.intoClause();
-        if (into != null && scope.parent != null) {
+        if (into != null) {
             throw new SqlException(SqlState.SYNTAX_ERROR, "SELECT ... INTO is not allowed here")
                     .at(into.rel().location() + 1);
         }

@@ -14,6 +14,7 @@ import dev.mainstay.sql.query.QueryTree;
 import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.query.SecurityBarriers;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -185,7 +186,10 @@ final class UpdatableViews {
                 && variable.entry() == source
                 && variable.levelsUp() == depth) {
             if (variable.attribute() == 0) {
-                throw SqlException.unsupported("writing to a view with a row in it");
+                var fields =
+                        columns.stream().map(column -> LevelShift.raise(column, depth)).toList();
+                var names = Collections.nCopies(fields.size(), "");
+                return new Expr.Row(variable.type(), fields, names, 0);
             }
             if (variable.attribute() < 0) {
                 int entry = ((Expr.Var) columns.getFirst()).entry();

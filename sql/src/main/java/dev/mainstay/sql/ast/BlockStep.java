@@ -190,7 +190,7 @@ public sealed interface BlockStep {
     record GetDiagnostics(boolean isStacked, List<Option> items, int line) implements BlockStep {}
 
     /// COMMIT or ROLLBACK.
-    record EndTransaction(boolean isCommit, int line) implements BlockStep {}
+    record EndTransaction(boolean isCommit, boolean isChained, int line) implements BlockStep {}
 
     record NullStatement(int line) implements BlockStep {}
 }

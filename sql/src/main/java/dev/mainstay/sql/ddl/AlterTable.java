@@ -90,7 +90,9 @@ final class AlterTable {
                                     || action instanceof AlterTableCmd.DropColumn
                                     || action instanceof AlterTableCmd.AlterColumnType
                                     || action instanceof AlterTableCmd.ChangeOwner;
-                    case SEQUENCE -> action instanceof AlterTableCmd.ChangeOwner;
+                    case SEQUENCE ->
+                            action instanceof AlterTableCmd.SetLogged
+                                    || action instanceof AlterTableCmd.ChangeOwner;
                     case INDEX, MATERIALIZED_VIEW, PARTITIONED_TABLE ->
                             action instanceof AlterTableCmd.ChangeOwner
                                     || action instanceof AlterTableCmd.RelOptions

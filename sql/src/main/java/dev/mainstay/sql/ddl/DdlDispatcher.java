@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.BoundParameters;
 import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.RoleStmt;
 import dev.mainstay.sql.ast.SessionStmt;
@@ -19,9 +20,6 @@ final class DdlDispatcher {
 
     long run(Statement statement) {
         switch (statement) {
-            case TableStmt.CreateTableAsStmt as -> {
-                return new ViewDdl(ddl).create(as);
-            }
             case TableStmt table -> table(table);
             case ObjectStmt object -> object(object);
             case RoleStmt role -> role(role);
@@ -35,7 +33,8 @@ final class DdlDispatcher {
     private void table(TableStmt statement) {
         switch (statement) {
             case TableStmt.CreateStmt create -> new CreateTable(ddl).run(create);
-            case TableStmt.CreateTableAsStmt as -> new ViewDdl(ddl).create(as);
+            case TableStmt.CreateTableAsStmt as ->
+                    new ViewDdl(ddl).create(as, BoundParameters.NONE);
             case TableStmt.AlterTableStmt alter -> new AlterTable(ddl).run(alter);
             case TableStmt.IndexStmt index -> new CreateIndex(ddl).run(index);
             case TableStmt.ViewStmt view -> new ViewDdl(ddl).create(view);

@@ -1,6 +1,8 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.BoundParameters;
 import dev.mainstay.sql.ast.Statement;
+import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.Relation;
@@ -18,8 +20,13 @@ public final class DdlExecutor {
 
     /// Runs a statement, whose changes later statements of the transaction see. Returns the number
     /// of rows that it wrote from a query, as CREATE TABLE AS does, or -1.
-    public static long run(Statement statement, DdlContext context) {
-        return run(context, ddl -> new DdlDispatcher(ddl).run(statement));
+    public static long run(Statement statement, BoundParameters parameters, DdlContext context) {
+        return run(
+                context,
+                ddl ->
+                        statement instanceof TableStmt.CreateTableAsStmt create
+                                ? new ViewDdl(ddl).create(create, parameters)
+                                : new DdlDispatcher(ddl).run(statement));
     }
 
     /// Runs the ON COMMIT actions of temporary tables. Call it before the commit.

@@ -7,7 +7,6 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.ObjectStmt.AlterDomainStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CreateDomainStmt;
 import dev.mainstay.sql.ast.TableElement.Constraint;
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.catalog.UserType.Check;
@@ -246,7 +245,7 @@ final class DomainDdl {
             }
             case DROP_NOT_NULL -> ddl.put(changed(domain, false, domain.defaultText(), checks));
             case SET_NOT_NULL -> {
-                checkUnused(domain, "SET NOT NULL");
+                new DomainValidation(ddl, domain).checkNotNull();
                 ddl.put(changed(domain, true, domain.defaultText(), checks));
             }
             case ADD_CONSTRAINT -> add(statement, domain, checks);
@@ -269,7 +268,7 @@ final class DomainDdl {
         var base = new TypeResolver.Resolved(domain.base(), domain.baseTypmod());
         var check = check(constraint, domain.name(), domain.namespace(), base, checks);
         if (check.isValidated()) {
-            checkUnused(domain, "ADD CONSTRAINT");
+            new DomainValidation(ddl, domain).check(check);
         }
         checks.add(check);
         store(withChecks(domain, checks));
@@ -296,7 +295,7 @@ final class DomainDdl {
             var check = checks.get(i);
             if (check.name().equals(name)) {
                 if (!check.isValidated()) {
-                    checkUnused(domain, "VALIDATE CONSTRAINT");
+                    new DomainValidation(ddl, domain).check(check);
                     checks.set(i, new Check(check.oid(), name, check.expression(), true));
                     ddl.put(withChecks(domain, checks));
                 }
@@ -306,19 +305,5 @@ final class DomainDdl {
         throw new SqlException(
                 SqlState.UNDEFINED_OBJECT,
                 "constraint \"%s\" of domain \"%s\" does not exist".formatted(name, domain.name()));
-    }
-
-    /// Refuses the change if a table uses the domain, because stored values are not validated.
-    private void checkUnused(UserType domain, String what) {
-        CatalogView catalog = ddl.view();
-        var users = new RowTypeUsers(ddl, domain.oid());
-        for (var relation : catalog.relationsUsingType(domain.oid())) {
-            for (var column : relation.columns()) {
-                if (relation.storage() != 0 && users.isUsedBy(column)) {
-                    throw SqlException.unsupported(
-                            "ALTER DOMAIN … " + what + " on a domain that tables use");
-                }
-            }
-        }
     }
 }

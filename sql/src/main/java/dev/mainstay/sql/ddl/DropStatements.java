@@ -109,6 +109,13 @@ final class DropStatements {
             if (e.state() == SqlState.UNDEFINED_FUNCTION && statement.missingOk()) {
                 return missing(statement, object);
             }
+            boolean lacksPart =
+                    e.state() == SqlState.INVALID_SCHEMA_NAME
+                            || e.state() == SqlState.UNDEFINED_OBJECT;
+            if (lacksPart && statement.missingOk()) {
+                ddl.notice(e.getMessage() + ", skipping");
+                return null;
+            }
             throw e;
         }
         if (!ddl.permissions().ownsSchema(routine.namespace())) {

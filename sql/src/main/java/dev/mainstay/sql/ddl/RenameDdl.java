@@ -7,6 +7,7 @@ import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
 import dev.mainstay.sql.ast.ObjectStmt.RenameStmt;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
@@ -268,6 +269,18 @@ final class RenameDdl {
                         role.validUntil()));
     }
 
+    /// Returns the composite type with this name, which the user must own.
+    private Relation composite(TypeName written) {
+        int oid = TypeResolver.resolve(written, ddl.view()).type();
+        var known = ddl.view().type(oid);
+        var relation = known == null ? null : ddl.view().relation(known.relation());
+        if (relation == null || relation.kind() != RelationKind.COMPOSITE_TYPE) {
+            throw DdlErrors.wrongKind(written.text(), "a composite type");
+        }
+        ddl.permissions().checkTypeOwner(oid, relation.owner());
+        return relation;
+    }
+
     private void type(RenameStmt statement) {
         var object = statement.object();
         var written = object == null ? null : object.type();
@@ -276,13 +289,7 @@ final class RenameDdl {
         }
         var type = new TypeDdl(ddl).get(written.names());
         if (type == null) {
-            int oid = TypeResolver.resolve(written, ddl.view()).type();
-            var known = ddl.view().type(oid);
-            var relation = known == null ? null : ddl.view().relation(known.relation());
-            if (relation == null || relation.kind() != RelationKind.COMPOSITE_TYPE) {
-                throw DdlErrors.wrongKind(written.text(), "a composite type");
-            }
-            ddl.permissions().checkTypeOwner(oid, relation.owner());
+            var relation = composite(written);
             new NameAvailability(ddl).checkRowType(relation.namespace(), statement.newname());
             var draft = new RelationDraft(relation);
             draft.name = statement.newname();
@@ -360,7 +367,8 @@ final class RenameDdl {
                 texts.finish();
                 return;
             }
-            throw SqlException.unsupported("ALTER TYPE … SET SCHEMA of a composite type");
+            move(new DdlStatement.Resolved(composite(written), null), ObjectType.TYPE, namespace);
+            return;
         }
         if (object != null && statement.objectType() == ObjectType.EXTENSION) {
             new ExtensionDdl(ddl).move(object.names().getLast(), namespace);

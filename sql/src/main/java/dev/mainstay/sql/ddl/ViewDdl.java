@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.analyze.Analyzer;
+import dev.mainstay.sql.analyze.BoundParameters;
 import dev.mainstay.sql.analyze.PastTables;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.ast.PreparableStmt;
@@ -36,14 +37,29 @@ final class ViewDdl {
         this.ddl = ddl;
     }
 
-    private Query analyze(PreparableStmt statement, boolean isRun, boolean isStored) {
-        var context = ddl.analyzer().withPast(isStored ? PastTables.REFUSED : ddl.context.past());
-        return (isRun ? new Analyzer(context) : Analyzer.forDefinitions(context))
-                .analyze(statement);
+    private Query analyze(
+            PreparableStmt statement, boolean isRun, boolean isStored, BoundParameters parameters) {
+        var context =
+                parameters
+                        .declareIn(ddl.analyzer())
+                        .withPast(isStored ? PastTables.REFUSED : ddl.context.past());
+        var query =
+                (isRun ? new Analyzer(context) : Analyzer.forDefinitions(context))
+                        .analyze(statement);
+        if (parameters.substitute(query) && isStored) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "materialized views may not be defined using bound parameters");
+        }
+        return query;
     }
 
     void create(ViewStmt statement) {
-        var query = analyze(statement.query(), false, true);
+        if (statement.query().into() != null) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED, "views must not contain SELECT INTO");
+        }
+        var query = analyze(statement.query(), false, true, BoundParameters.NONE);
         ddl.locks.lockSources(query);
         checkNoWritingCte(query, "views must not contain");
         var columns = columns(query, statement.aliases(), "view");
@@ -203,15 +219,17 @@ final class ViewDdl {
 
     /// Runs CREATE TABLE AS, SELECT INTO or CREATE MATERIALIZED VIEW. Returns the number of rows,
     /// or -1 if the query was not run.
-    long create(CreateTableAsStmt statement) {
-        if (!(statement.query() instanceof PreparableStmt select)) {
-            throw SqlException.unsupported("CREATE TABLE AS EXECUTE");
+    long create(CreateTableAsStmt statement, BoundParameters parameters) {
+        if (!(statement.query() instanceof PreparableStmt.SelectStmt select)) {
+            throw new SqlException(
+                    SqlState.WRONG_OBJECT_TYPE, "prepared statement is not a SELECT");
         }
         var query =
                 analyze(
                         select,
                         !statement.into().skipData(),
-                        statement.objtype() == ObjectType.MATVIEW);
+                        statement.objtype() == ObjectType.MATVIEW,
+                        parameters);
         ddl.locks.lockSources(query);
         var into = statement.into();
         var name = into.rel();

@@ -21,7 +21,8 @@
 /// - Routines and triggers: [CreateRoutine], [AlterRoutine], [RoutineNames], [RoutineOptions],
 ///   [RoutineSignatures], [StandardBody], [TriggerDdl], [PolicyDdl], [TransitionTables].
 /// - Other objects: [ViewDdl], [SequenceDdl], [SequenceOptions], [TypeDdl], [DomainDdl],
-///   [SchemaDdl], [ExtensionDdl], [CommentDdl], [AlterSystem], [StoredSettings].
+///   [DomainValidation], [SchemaDdl], [ExtensionDdl], [CommentDdl], [AlterSystem],
+///   [StoredSettings].
 /// - Subscriptions: [SubscriptionDdl], [SubscriptionOptions], [SubscriptionDraft].
 /// - Publications: [PublicationDdl], [PublicationMemberDdl], [RowFilterAnalysis],
 ///   [ReplicaIdentityDdl].

@@ -7,7 +7,6 @@ import dev.mainstay.sql.ast.BlockStep.Branch;
 import dev.mainstay.sql.ast.BlockStep.Dynamic;
 import dev.mainstay.sql.ast.BlockStep.Into;
 import dev.mainstay.sql.ast.BlockStep.Option;
-import dev.mainstay.sql.error.SqlException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -128,10 +127,12 @@ final class BlockStepParser {
     private BlockStep end(int line) {
         boolean isCommit = t.is(COMMIT);
         t.skip();
-        if (!t.is(SEMICOLON)) {
-            throw SqlException.unsupported("AND CHAIN in PL/pgSQL").at(t.location() + 1);
+        boolean isChained = false;
+        if (t.accept(Token.AND)) {
+            isChained = !t.accept(Token.NO);
+            t.expect(Token.CHAIN);
         }
-        return new BlockStep.EndTransaction(isCommit, line);
+        return new BlockStep.EndTransaction(isCommit, isChained, line);
     }
 
     private BlockStep branches(int line) {

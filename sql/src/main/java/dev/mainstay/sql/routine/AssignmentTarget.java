@@ -113,9 +113,8 @@ final class AssignmentTarget {
     /// Assigns a value of type `type`, and coerces it to the target's type.
     void set(Frame frame, @Nullable Object value, int type) {
         if (!steps.isEmpty()) {
-            throw SqlException.unsupported("a place inside of a variable as the target of a query");
-        }
-        if (field != null) {
+            store(frame, new Expr.Const(type, -1, value, 0));
+        } else if (field != null) {
             setField(frame, field, value, type);
         } else if (!slot.isRecord()) {
             frame.set(slot, value, type);
@@ -183,10 +182,18 @@ final class AssignmentTarget {
 
     /// Assigns the value of an expression to an element or a nested field of the variable.
     void store(Frame frame, RoutineExpression formula) {
-        var value = formula.plain();
-        if (value == null) {
-            throw SqlException.unsupported("a query's value in a place inside of a variable");
+        var plain = formula.plain();
+        var seen = new RecordShapes(names, frame.values, false);
+        var simple = plain == null ? null : frame.analyzer(seen).analyzeUncoerced(plain);
+        if (simple != null) {
+            store(frame, simple);
+        } else {
+            var value = formula.value(frame);
+            store(frame, new Expr.Const(formula.type(), -1, value, 0));
         }
+    }
+
+    private void store(Frame frame, Expr value) {
         var seen = new RecordShapes(names, frame.values, false);
         Expr container = new Expr.Param(slot.number(), false, slot.type(), slot.typmod(), 0);
         if (field == null) {
@@ -200,8 +207,7 @@ final class AssignmentTarget {
         setField(frame, field, stored(frame, seen, container, value), type);
     }
 
-    private @Nullable Object stored(
-            Frame frame, RecordShapes seen, Expr container, Expression value) {
+    private @Nullable Object stored(Frame frame, RecordShapes seen, Expr container, Expr value) {
         var whole = frame.analyzer(seen).store(container, text, steps, value);
         return frame.compile(whole).value(Evaluator.NO_ROW, Evaluator.NO_ROW);
     }

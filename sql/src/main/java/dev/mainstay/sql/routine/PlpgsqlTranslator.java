@@ -115,8 +115,8 @@ final class PlpgsqlTranslator {
                             line);
             case BlockStep.GetDiagnostics(boolean isStacked, var items, _) ->
                     diagnose(isStacked, items, names, line);
-            case BlockStep.EndTransaction(boolean isCommit, _) ->
-                    new SimpleSteps.EndTransaction(isCommit, line);
+            case BlockStep.EndTransaction(boolean isCommit, boolean isChained, _) ->
+                    new SimpleSteps.EndTransaction(isCommit, isChained, line);
             case BlockStep.NullStatement _ -> new SimpleSteps.NullStatement(line);
         };
     }

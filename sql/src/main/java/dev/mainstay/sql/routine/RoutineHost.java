@@ -68,5 +68,5 @@ public interface RoutineHost {
     }
 
     /// Runs COMMIT or ROLLBACK inside a routine, where that is allowed.
-    void endTransaction(boolean isCommit);
+    void endTransaction(boolean isCommit, boolean isChained);
 }

@@ -59,9 +59,11 @@ final class SimpleSteps {
     static final class EndTransaction extends RoutineStep {
 
         private final boolean isCommit;
+        private final boolean isChained;
 
-        EndTransaction(boolean isCommit, int line) {
+        EndTransaction(boolean isCommit, boolean isChained, int line) {
             super(line);
+            this.isChained = isChained;
             this.isCommit = isCommit;
         }
 
@@ -72,7 +74,7 @@ final class SimpleSteps {
 
         @Override
         ControlFlow run(Frame frame) {
-            frame.host.endTransaction(isCommit);
+            frame.host.endTransaction(isCommit, isChained);
             return ControlFlow.NEXT;
         }
     }

@@ -123,6 +123,12 @@ public final class SessionSequences implements Sequences {
         return value;
     }
 
+    @Override
+    public void discard() {
+        given.clear();
+        last = null;
+    }
+
     private static SqlException undefined(String message) {
         return new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, message);
     }

@@ -16,6 +16,9 @@ public interface Sequences {
 
     long last();
 
+    /// Forgets the values of `currval` and `lastval`, for DISCARD.
+    void discard();
+
     /// Returns the sequence's state, whichever session advanced it.
     State state(int sequence);
 

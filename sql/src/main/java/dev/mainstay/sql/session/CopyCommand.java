@@ -18,6 +18,7 @@ import dev.mainstay.sql.copy.PrefetchedSource;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.setting.ClientEncodings;
@@ -92,6 +93,10 @@ final class CopyCommand {
         var query = statement.query();
         if (query == null) {
             throw new IllegalArgumentException("COPY of nothing");
+        }
+        if (query instanceof SelectStmt select && select.into() != null) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED, "COPY (SELECT INTO) is not supported");
         }
         return query;
     }
@@ -182,7 +187,7 @@ final class CopyCommand {
         try {
             var name = statement.relation();
             var target =
-                    name != null && source.isLongerThan(MUCH)
+                    name != null && table.kind() != RelationKind.VIEW && source.isLongerThan(MUCH)
                             ? new FreshTable(context).of(name, table, select(name, table, columns))
                             : table;
             if (target.storage() != table.storage() && isInitialCopyWithoutTriggers(target)) {
@@ -232,10 +237,12 @@ final class CopyCommand {
                 switch (table.kind()) {
                     case TABLE, PARTITIONED_TABLE -> null;
                     case VIEW ->
-                            wrongKind("cannot copy to view", table)
-                                    .withHint(
-                                            "To enable copying to a view, provide an INSTEAD OF"
-                                                    + " INSERT trigger.");
+                            hasInsteadTrigger(table)
+                                    ? null
+                                    : wrongKind("cannot copy to view", table)
+                                            .withHint(
+                                                    "To enable copying to a view, provide an"
+                                                            + " INSTEAD OF INSERT trigger.");
                     case MATERIALIZED_VIEW -> wrongKind("cannot copy to materialized view", table);
                     case SEQUENCE -> wrongKind("cannot copy to sequence", table);
                     case INDEX, COMPOSITE_TYPE ->
@@ -244,6 +251,12 @@ final class CopyCommand {
         if (error != null) {
             throw error;
         }
+    }
+
+    private static boolean hasInsteadTrigger(Relation view) {
+        return view.triggers().stream()
+                .anyMatch(trigger ->
+                        trigger.isInstead() && trigger.events().contains(TriggerEvent.INSERT));
     }
 
     private static void checkOrigin(Relation table) {

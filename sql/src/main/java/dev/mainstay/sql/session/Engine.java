@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.analyze.BoundParameters;
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
@@ -118,7 +119,11 @@ public interface Engine {
 
     /// Executes a DDL or maintenance statement. Returns the row count if the command tag has one,
     /// else -1.
-    long executeDdl(StatementSource source, StatementContext work);
+    long executeDdl(StatementSource source, BoundParameters parameters, StatementContext work);
+
+    default long executeDdl(StatementSource source, StatementContext work) {
+        return executeDdl(source, BoundParameters.NONE, work);
+    }
 
     /// Executes CREATE INDEX, DROP INDEX or REINDEX with CONCURRENTLY.
     ///

@@ -41,7 +41,7 @@ final class ExplainCommand {
         return "text";
     }
 
-    private static boolean isRun(ExplainStmt statement) {
+    static boolean isRun(ExplainStmt statement) {
         return statement.options().stream()
                 .anyMatch(option ->
                         option.defname().equals("analyze")

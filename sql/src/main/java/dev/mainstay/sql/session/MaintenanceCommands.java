@@ -37,6 +37,9 @@ final class MaintenanceCommands {
             context.listening.unlisten(null);
             context.locks.unlockAll();
         }
+        if (statement.target() == DiscardMode.ALL || statement.target() == DiscardMode.SEQUENCES) {
+            context.env.engine().sequences().discard();
+        }
         if (statement.target() == DiscardMode.ALL || statement.target() == DiscardMode.TEMP) {
             TemporarySchema.drop(context);
         }

@@ -73,9 +73,13 @@ final class RoutineSessionState implements CallEnvironment {
         var before = new HashMap<String, @Nullable String>();
         routine.settings().keySet().forEach(name -> before.put(name, context.settings.show(name)));
         routine.settings().forEach((name, value) -> context.settings.set(name, value, true));
+        var local = before.keySet().stream().filter(context.settings::isLocal).toList();
         context.env.forgetCatalog();
         try {
-            return code.run();
+            var result = code.run();
+            // As in PostgreSQL, a SET without LOCAL outlasts the function.
+            local.stream().filter(name -> !context.settings.isLocal(name)).forEach(before::remove);
+            return result;
         } finally {
             before.forEach(this::restore);
             context.env.forgetCatalog();

@@ -260,12 +260,8 @@ final class SessionContext {
     }
 
     /// Executes COMMIT or ROLLBACK inside a procedure or DO block, and starts a new transaction.
+    /// The new transaction has no snapshot yet, so its modes are still open.
     void endInside(boolean isCommit) {
-        endInside(isCommit, true);
-    }
-
-    /// @param takesSnapshot false leaves the modes of the new transaction open
-    void endInside(boolean isCommit, boolean takesSnapshot) {
         innerTransactionEnds++;
         if (isCommit) {
             commit();
@@ -273,9 +269,6 @@ final class SessionContext {
             rollback();
         }
         block.start(env.statementMicros());
-        if (takesSnapshot) {
-            beginStatement(true);
-        }
     }
 
     /// Keeps the running statement from being retried, because it has changed a replication slot.

@@ -10,6 +10,7 @@ import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Formats;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The session's implementation of [Env], through which SQL functions reach it.
@@ -18,7 +19,7 @@ final class SessionEnv implements Env {
     private final SessionContext context;
     private final SearchPath path;
 
-    private SplittableRandom random = new SplittableRandom();
+    private RandomGenerator random = new SplittableRandom();
     private @Nullable Transaction transaction;
 
     /// The current statement's catalog; null until it is first needed.
@@ -103,7 +104,7 @@ final class SessionEnv implements Env {
 
     @Override
     public void seed(double value) {
-        random = new SplittableRandom(Double.doubleToLongBits(value));
+        random = new SeededRandom(value);
     }
 
     @Override

@@ -19,20 +19,20 @@ final class SessionPhases implements Phases, AutoCloseable {
     @Override
     public void run(Runnable work) {
         // The open transaction has the session's default isolation, and has written nothing.
-        context.endInside(true, false);
+        context.endInside(true);
         for (int attempt = 1; ; attempt++) {
             try {
                 context.block.setIsolation("read committed");
                 context.beginStatement(true);
                 context.cancellation.check();
                 work.run();
-                context.endInside(true, false);
+                context.endInside(true);
                 return;
             } catch (SqlException e) {
                 if (e.state() != SqlState.T_R_SERIALIZATION_FAILURE || attempt == ATTEMPTS) {
                     throw e;
                 }
-                context.endInside(false, false);
+                context.endInside(false);
             }
         }
     }

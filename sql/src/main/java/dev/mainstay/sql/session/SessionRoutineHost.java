@@ -167,7 +167,7 @@ final class SessionRoutineHost implements RoutineHost {
     }
 
     @Override
-    public void endTransaction(boolean isCommit) {
+    public void endTransaction(boolean isCommit, boolean isChained) {
         if (savepoints > 0) {
             throw new SqlException(
                     SqlState.INVALID_TRANSACTION_TERMINATION,
@@ -180,6 +180,11 @@ final class SessionRoutineHost implements RoutineHost {
                     SqlState.INVALID_TRANSACTION_TERMINATION, "invalid transaction termination");
         }
         List.copyOf(context.loops).forEach(SuspendedQuery::readAll);
+        var modes = context.block.modes();
         context.endInside(isCommit);
+        if (isChained) {
+            context.block.chain(modes, false);
+        }
+        context.beginStatement(true);
     }
 }

@@ -19,11 +19,14 @@ import dev.mainstay.sql.session.Engine.Prepared;
 import dev.mainstay.sql.txn.ReadProof;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Turns parsed statements into [CompiledStatement]s: plans them through the [Engine], locks their
 /// tables, and plans them again when the catalog has changed.
 final class StatementCompiler {
+
+    private static final Pattern PARAMETER = Pattern.compile("\\$\\d");
 
     private final SessionContext context;
 
@@ -46,6 +49,19 @@ final class StatementCompiler {
                 return compiled;
             }
         }
+        var filling = TableFromQuery.query(source.statement());
+        if (filling != null) {
+            // The query is planned here only to infer the types of its parameters.
+            boolean infers =
+                    variables == null
+                            && (types.contains(0)
+                                    || PARAMETER
+                                            .matcher(source.text())
+                                            .region(source.raw().from(), source.raw().to())
+                                            .find());
+            var inferred = infers ? plan(source, filling, types, null).parameterTypes() : types;
+            return new CompiledStatement(source, types, null, inferred, null, List.of(), variables);
+        }
         var columns =
                 switch (source.statement()) {
                     case ExplainStmt explain -> ExplainCommand.columns(explain);
@@ -65,6 +81,8 @@ final class StatementCompiler {
         return switch (statement) {
             case SelectStmt select when select.into() != null -> null;
             case PreparableStmt preparable -> preparable;
+            case ExplainStmt explain when TableFromQuery.query(explain.query()) != null ->
+                    ExplainCommand.isRun(explain) ? null : TableFromQuery.query(explain.query());
             case ExplainStmt explain -> planned(explain.query());
             case DeclareCursorStmt declare -> declare.query();
             default -> null;
@@ -166,7 +184,7 @@ final class StatementCompiler {
     CompiledStatement refresh(CompiledStatement known) {
         var prepared = known.prepared();
         if (prepared == null) {
-            return compile(known.source(), known.types());
+            return compile(known.source(), known.types(), known.variables());
         }
         var current = current(known);
         if (current != null) {

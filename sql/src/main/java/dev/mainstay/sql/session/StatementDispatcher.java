@@ -1,10 +1,9 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.analyze.BoundParameters;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.ObjectStmt;
-import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.ast.PreparableStmt;
-import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.RoleStmt;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.Statement;
@@ -63,7 +62,14 @@ final class StatementDispatcher {
                             () -> new DoCommand(context, functions).run(block));
             case ObjectStmt.CreateFunctionStmt function ->
                     placed(compiled, function.options(), () -> define(compiled));
-            case PreparableStmt _, TableStmt _, ObjectStmt _, RoleStmt _ -> define(compiled);
+            case TableStmt.CreateTableAsStmt create
+                    when create.query() instanceof SessionStmt.ExecuteStmt execute ->
+                    prepared.bind(
+                            execute,
+                            compiled.source(),
+                            (named, values) -> define(TableFromQuery.of(create, named), values));
+            case PreparableStmt _, TableStmt.CreateTableAsStmt _ -> define(compiled, arguments);
+            case TableStmt _, ObjectStmt _, RoleStmt _ -> define(compiled);
             case Statement.UnsupportedStmt(String what) -> throw SqlException.unsupported(what);
         };
     }
@@ -184,8 +190,12 @@ final class StatementDispatcher {
                 (named, values) -> explain.run(statement, named, values));
     }
 
-    /// Executes a DDL or maintenance statement, after which the cached catalog is outdated.
     private RunningStatement define(CompiledStatement compiled) {
+        return define(compiled, Session.NO_ARGUMENTS);
+    }
+
+    /// Executes a DDL or maintenance statement, after which the cached catalog is outdated.
+    private RunningStatement define(CompiledStatement compiled, @Nullable Object[] arguments) {
         var statement = compiled.source().statement();
         var tag = CommandTag.of(statement);
         boolean isConcurrent = isConcurrent(statement);
@@ -210,7 +220,15 @@ final class StatementDispatcher {
                     context.engine().executeConcurrently(compiled.source(), phases, context::work);
                 }
             } else {
-                rows = context.engine().executeDdl(definition(compiled.source()), context.work());
+                var parameters =
+                        new BoundParameters(
+                                compiled.parameterTypes(), compiled.variables(), arguments);
+                rows =
+                        context.engine()
+                                .executeDdl(
+                                        TableFromQuery.definition(compiled.source()),
+                                        parameters,
+                                        context.work());
             }
         } finally {
             if (outer == null) {
@@ -227,19 +245,6 @@ final class StatementDispatcher {
         } else {
             context.block.checkWritable(tag);
         }
-    }
-
-    /// Rewrites SELECT INTO as CREATE TABLE AS.
-    private static StatementSource definition(StatementSource source) {
-        if (!(source.statement() instanceof PreparableStmt.SelectStmt select)
-                || select.into() == null) {
-            return source;
-        }
-        var create =
-                new TableStmt.CreateTableAsStmt(
-                        select.withoutInto(), select.into(), ObjectType.TABLE, true, false);
-        return new StatementSource(
-                source.text(), new RawStmt(create, source.raw().from(), source.raw().to()));
     }
 
     private static boolean isConcurrent(Statement statement) {

@@ -476,11 +476,10 @@ final class TransactionBlock {
         state = State.IDLE;
     }
 
-    /// Opens a new block with the modes of the previous one, for AND CHAIN.
-    void chain(Modes before, long nowMicros) {
-        start(nowMicros);
+    /// Gives a transaction that has just started the modes of the previous one, for AND CHAIN.
+    void chain(Modes before, boolean isBlock) {
         modes = before;
-        state = State.OPEN;
+        state = isBlock ? State.OPEN : state;
     }
 
     /// Marks the block as failed, and at once releases the locks taken since its last savepoint.

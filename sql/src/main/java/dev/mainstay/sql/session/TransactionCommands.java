@@ -85,7 +85,8 @@ final class TransactionCommands {
             context.rollback();
         }
         if (statement.chain()) {
-            context.block.chain(modes, context.env.statementMicros());
+            context.block.start(context.env.statementMicros());
+            context.block.chain(modes, true);
         }
     }
 

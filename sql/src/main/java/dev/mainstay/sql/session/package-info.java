@@ -5,11 +5,11 @@
 ///
 /// - Entry points: [Sessions], [Session], [SessionClient], [Login], and [Engine], the seam to the
 ///   parser, planner and executor.
-/// - The path of a statement: [StatementSource], [StatementCompiler], [CompiledStatement],
-///   [NamedStatements], [Portal], [Portals], [PortalRunner], [StatementDispatcher],
-///   [RunningStatement], [CommandTag], [FunctionCallMessage].
+/// - The path of a statement: [StatementSource], [StatementCompiler], [TableFromQuery],
+///   [CompiledStatement], [NamedStatements], [Portal], [Portals], [PortalRunner],
+///   [StatementDispatcher], [RunningStatement], [CommandTag], [FunctionCallMessage].
 /// - Utility statements: the classes named `…Command` and `…Commands`, [FreshTable], [AlterNode].
-/// - Session state: [SessionContext], [SessionState], [SessionEnv], [SessionRole],
+/// - Session state: [SessionContext], [SessionState], [SessionEnv], [SeededRandom], [SessionRole],
 ///   [InitialSettings], [SearchPath], [ReadMode], [SessionAsOf], [TemporarySchema],
 ///   [HeldAdvisoryLocks], [SessionLargeObjects].
 /// - Transactions: [TransactionBlock], [Savepoint], [SessionPhases], [CommitWait],

@@ -109,6 +109,11 @@ public final class SessionSettings {
                 : SettingValueParser.read(setting, key, systemValue);
     }
 
+    /// Returns whether the setting has a value that ends with the transaction.
+    public boolean isLocal(String name) {
+        return state.local().containsKey(SettingList.key(name));
+    }
+
     public String get(String name) {
         var value = value(name);
         if (value == null) {

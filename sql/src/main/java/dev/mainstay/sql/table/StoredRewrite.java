@@ -249,6 +249,24 @@ public final class StoredRewrite implements TableRewrite {
         }
     }
 
+    @Override
+    public boolean isFalseForAnyRow(Context context, Relation table, Expr condition) {
+        try (var execution = execution(context)) {
+            var test = LargeValues.compile(RowRuleReader.row(table, condition), execution);
+            boolean[] isFalse = {false};
+            forEach(
+                    table,
+                    execution,
+                    (_, row) ->
+                            isFalse[0] =
+                                    isFalse[0]
+                                            || (test.value(row, Evaluator.NO_ROW)
+                                                            instanceof Boolean holds
+                                                    && !holds));
+            return isFalse[0];
+        }
+    }
+
     private void checkParents(Relation table, Relation.Constraint constraint, Execution execution) {
         var layout = tables.layout(table, execution);
         var parents = new ParentCheck(execution, tables.foreignKeys(execution), false);

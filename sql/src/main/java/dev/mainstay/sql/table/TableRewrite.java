@@ -35,6 +35,9 @@ public interface TableRewrite {
     /// Throws 23502 if one of the columns contains a NULL.
     void checkNotNull(Context context, Relation table, List<Integer> columns);
 
+    /// Returns whether a condition is false for a row. It reads the row as range table entry 1.
+    boolean isFalseForAnyRow(Context context, Relation table, Expr condition);
+
     /// Evaluates an expression that refers to no column.
     @Nullable Object evaluate(Context context, Expr expression);
 

@@ -3,6 +3,7 @@ package dev.mainstay.sql.function.format;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.memory.BoundedCache;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A parsed template for dates and times.
@@ -51,6 +52,9 @@ record DateTemplate(List<Node> nodes) {
         return known;
     }
 
+    /// The patterns whose padding `TM` suppresses.
+    private static final Pattern NAME = Pattern.compile("(?i)month|day");
+
     private static boolean has(String template, int at, String modifier) {
         return template.regionMatches(true, at, modifier, 0, modifier.length())
                 && Character.isUpperCase(template.charAt(at))
@@ -62,7 +66,8 @@ record DateTemplate(List<Node> nodes) {
         int at = 0;
         while (at < template.length()) {
             boolean isFilled = has(template, at, "FM");
-            if (isFilled || has(template, at, "TM")) {
+            boolean isTranslated = has(template, at, "TM");
+            if (isFilled || isTranslated) {
                 at += 2;
             }
             var pattern = DatePattern.at(template, at);
@@ -71,6 +76,7 @@ record DateTemplate(List<Node> nodes) {
                 continue;
             }
             at += pattern.text().length();
+            isFilled |= isTranslated && NAME.matcher(pattern.text()).matches();
             var ordinal = Ordinal.NONE;
             if (template.startsWith("TH", at) || template.startsWith("th", at)) {
                 ordinal = template.charAt(at) == 'T' ? Ordinal.UPPER : Ordinal.LOWER;

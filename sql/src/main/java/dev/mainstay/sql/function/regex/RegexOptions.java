@@ -40,6 +40,10 @@ record RegexOptions(
                 "invalid regular expression option: \"" + flag + "\"");
     }
 
+    RegexOptions asAdvanced() {
+        return new RegexOptions('a', isAnyCase, isExpanded, isDotLimited, hasLines, isGlobal);
+    }
+
     RegexOptions with(char flag) {
         return switch (flag) {
             case 'b', 'e', 'q' ->

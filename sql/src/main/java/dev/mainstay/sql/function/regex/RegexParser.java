@@ -1,14 +1,14 @@
 package dev.mainstay.sql.function.regex;
 
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.regex.RegexNode.Edge;
 import dev.mainstay.sql.function.regex.RegexNode.Preference;
 import dev.mainstay.sql.type.Ascii;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a pattern in PostgreSQL's dialects: advanced (the usual one), extended, or plain text.
+/// Reads a pattern in PostgreSQL's dialects: advanced (the usual one), extended, basic, or plain
+/// text.
 final class RegexParser {
 
     private static final int MAX_COUNT = 255;
@@ -18,7 +18,7 @@ final class RegexParser {
 
     private static final RegexNode EMPTY = new RegexNode.Sequence(List.of());
 
-    private final String pattern;
+    private String pattern;
     private RegexOptions options;
     private int at;
     private int depth;
@@ -47,7 +47,9 @@ final class RegexParser {
             return literal();
         }
         if (options.dialect() == 'b') {
-            throw SqlException.unsupported("the basic dialect of patterns");
+            pattern = BasicPattern.toAdvanced(pattern, at, options);
+            at = 0;
+            options = options.asAdvanced();
         }
         var all = alternatives(true);
         if (at < pattern.length()) {

@@ -43,7 +43,9 @@ final class TimeZoneFunctions {
 
     static void register(Builtins builtins) {
         builtins.two("timestamptz_zone", (_, a, b) -> toLocal(micros(b), () -> named(text(a))))
-                .two("timestamp_zone", (_, a, b) -> toUtc(micros(b), () -> named(text(a))))
+                .two(
+                        "timestamp_zone",
+                        (_, a, b) -> toUtc(micros(b), () -> ofLocalTime(text(a), micros(b))))
                 .two("timestamptz_izone", (_, a, b) -> toLocal(micros(b), () -> fixed(interval(a))))
                 .two("timestamp_izone", (_, a, b) -> toUtc(micros(b), () -> fixed(interval(a))))
                 .two(
@@ -75,6 +77,19 @@ final class TimeZoneFunctions {
                     SqlState.INVALID_PARAMETER_VALUE, "time zone \"" + name + "\" not recognized");
         }
         return zone;
+    }
+
+    /// Resolves a zone like [#named], for a local time. An abbreviation that is defined by a zone
+    /// has the meaning that it had when the zone's clocks showed that time.
+    private static Zone ofLocalTime(String name, long local) {
+        var zone = named(name);
+        var defining = whole(name);
+        if (defining.name().equals(zone.name())) {
+            return zone;
+        }
+        long utc = Timestamps.fromLocal(local, defining);
+        return Zone.fixed(
+                name, (int) ((Timestamps.toLocal(utc, zone) - utc) / Timestamps.SECOND), name);
     }
 
     /// Resolves a zone like [#named], but an abbreviation that is defined by a zone stands for that
