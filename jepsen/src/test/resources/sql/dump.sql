@@ -21,3 +21,12 @@ create view called as select f.c, f.ordinality from items() with ordinality f;
 alter table item drop b, add d int;
 insert into item values (1, 3, 4);
 select * from joined, called;
+
+-- Aggregates, operators and casts.
+create function is_near(int, int) returns bool language sql immutable as 'select abs($1 - $2) <= 1';
+create operator ~= (leftarg = int, rightarg = int, function = is_near, commutator = ~=, restrict = eqsel);
+create type height as enum ('low', 'high');
+create cast (varchar as height) with inout as assignment;
+create aggregate total(x int) (sfunc = int4pl, stype = int, initcond = 0, msfunc = int4pl, minvfunc = int4mi, mstype = int);
+create view near_total as select total(a), 'low'::varchar::height as h from item where a ~= 2;
+select * from near_total;

@@ -76,8 +76,7 @@ final class PastTableLookup implements PastTables {
 
     private PointInTime evaluate(Expr point) {
         var env = work.env();
-        if (ExprTree.contains(
-                point, part -> part instanceof Expr.FunctionCall call && isVolatileRoutine(call))) {
+        if (ExprTree.contains(point, this::isVolatileRoutine)) {
             throw SqlException.unsupported("a volatile user-defined function in FOR SYSTEM_TIME");
         }
         var memory = new StatementMemory(MEMORY, Runtime.getRuntime().maxMemory() / 8);
@@ -95,8 +94,8 @@ final class PastTableLookup implements PastTables {
         }
     }
 
-    private boolean isVolatileRoutine(Expr.FunctionCall call) {
-        var routine = work.env().catalog().routine(call.function());
+    private boolean isVolatileRoutine(Expr part) {
+        var routine = work.env().catalog().routine(ExprTree.function(part));
         return routine != null && routine.volatility() == Volatility.VOLATILE;
     }
 

@@ -137,8 +137,7 @@ final class StrictReadExemptions {
                             Integer.compareUnsigned(part.type(), Oids.FIRST_USER_OID) >= 0;
                     return (isUsersType && (type == null || type.kind() != TypeKind.ENUM))
                             || part instanceof Expr.SubLink
-                            || (part instanceof Expr.FunctionCall call
-                                    && catalog.routine(call.function()) != null);
+                            || catalog.routine(ExprTree.function(part)) != null;
                 });
     }
 }

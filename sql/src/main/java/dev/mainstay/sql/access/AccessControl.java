@@ -12,11 +12,11 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.AclPrivilege;
-import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.query.TableUses;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -166,8 +166,7 @@ public final class AccessControl {
     }
 
     private static SqlException denied(Routine routine) {
-        return denied(
-                routine.kind() == RoutineKind.PROCEDURE ? "procedure" : "function", routine.name());
+        return denied(routine.kind().name().toLowerCase(Locale.ROOT), routine.name());
     }
 
     /// Returns whether the role has USAGE on a schema.

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.function.BuiltInCasts;
+import dev.mainstay.sql.function.CastCatalog;
 import dev.mainstay.sql.kind.CastContext;
 import dev.mainstay.sql.kind.TypeCategory;
 import dev.mainstay.sql.type.Oids;
@@ -48,7 +49,7 @@ record CoercionPath(Method method, int function) {
         if (to == from) {
             return RELABEL;
         }
-        var cast = BuiltInCasts.of(from, to);
+        var cast = CastCatalog.of(types.catalog, from, to);
         if (cast != null) {
             return context.compareTo(needed(cast.context())) < 0
                     ? NONE

@@ -3,7 +3,8 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.analyze.CoercionPath.Context;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Expr.Form;
@@ -78,8 +79,12 @@ final class Coercions {
                         e.function(),
                         e.type(),
                         e.typmod(),
+                        false,
+                        false,
+                        e.isVolatile(),
                         Form.IMPLICIT_CAST,
                         e.arguments(),
+                        null,
                         e.location())
                 : CanonicalExpressions.at(step.location(), step);
     }
@@ -244,7 +249,7 @@ final class Coercions {
     /// and whether the cast is explicit.
     private Expr callCast(
             int function, Expr expression, int target, int typmod, CoercionMode mode) {
-        var procedure = BuiltInProcedures.get(function);
+        var procedure = ProcedureCatalog.get(analysis.catalog, function);
         int parameters = procedure.argumentTypes().size();
         var length = new Expr.Const(Oids.INT4, -1, typmod, 0);
         var isExplicit = new Expr.Const(Oids.BOOL, -1, mode.context() == Context.EXPLICIT, 0);
@@ -256,7 +261,16 @@ final class Coercions {
                 };
         int shown = parameters > 1 ? typmod : -1;
         return new Expr.FunctionCall(
-                function, target, shown, mode.form(), arguments, mode.location());
+                function,
+                target,
+                shown,
+                false,
+                false,
+                procedure.volatility() == Volatility.VOLATILE,
+                mode.form(),
+                arguments,
+                null,
+                mode.location());
     }
 
     private Expr eachElement(Expr expression, int target, int typmod, CoercionMode mode) {

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.analyze;
 
+import static dev.mainstay.sql.query.ExprTree.function;
+
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.BuiltInProcedures;
@@ -77,15 +79,5 @@ public final class Mutability {
 
     private Volatility volatility(int function) {
         return ProcedureCatalog.get(catalog, function).volatility();
-    }
-
-    /// Returns the function that the node calls, or 0.
-    public static int function(Expr part) {
-        return switch (part) {
-            case Expr.FunctionCall call -> call.function();
-            case Expr.OperatorCall call -> call.function();
-            case Expr.ScalarArrayCall call -> call.function();
-            default -> 0;
-        };
     }
 }

@@ -37,6 +37,7 @@ final class OperatorLookup {
                 left == null
                         ? prefix(name, rightType, location)
                         : binary(name, left.type(), rightType, location);
+        checkDefined(operator, location);
         int[] actual = left == null ? new int[] {rightType} : new int[] {left.type(), rightType};
         int[] declared =
                 left == null
@@ -52,6 +53,21 @@ final class OperatorLookup {
                 kind, operator.oid(), operator.function(), result, arguments, location);
     }
 
+    private void checkDefined(Operator operator, int location) {
+        if (operator.function() == 0) {
+            throw new SqlException(
+                            SqlState.UNDEFINED_FUNCTION,
+                            "operator is only a shell: %s%s %s"
+                                    .formatted(
+                                            operator.left() == 0
+                                                    ? ""
+                                                    : types.name(operator.left()) + " ",
+                                            operator.name(),
+                                            types.name(operator.right())))
+                    .at(location);
+        }
+    }
+
     private Expr convert(Expr argument, int type) {
         return analysis.coercions.toType(argument, type, -1, CoercionMode.IMPLICIT);
     }
@@ -64,6 +80,7 @@ final class OperatorLookup {
             throw wrongObject("op ANY/ALL (array) requires array on right side", location);
         }
         var operator = binary(name, left.type(), element, location);
+        checkDefined(operator, location);
         int[] actual = {left.type(), element};
         int[] declared = {operator.left(), operator.right()};
         int result = Polymorphism.resolve(analysis, actual, declared, 2, operator.result());

@@ -32,8 +32,14 @@ final class RowComparisonAnalyzer {
         if (pairs.size() == 1) {
             return pairs.getFirst();
         }
-        return switch (BuiltInOperators.get(((Expr.OperatorCall) pairs.getFirst()).operator())
-                .name()) {
+        // A user's operator is in no btree family, and has no name here.
+        var names =
+                pairs.stream()
+                        .map(pair ->
+                                BuiltInOperators.get(((Expr.OperatorCall) pair).operator()).name())
+                        .distinct()
+                        .toList();
+        return switch (names.size() == 1 ? names.getFirst() : "") {
             case "=" -> new Expr.Bool(BoolKind.AND, pairs, location);
             case "<>" -> new Expr.Bool(BoolKind.OR, pairs, location);
             case "<" -> ordered(RowCompareKind.LESS, pairs);

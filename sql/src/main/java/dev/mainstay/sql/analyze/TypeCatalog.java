@@ -13,7 +13,7 @@ import dev.mainstay.sql.type.TypeNames;
 /// Answers the analyzer's questions about types. A result of 0 means that there is no such type.
 final class TypeCatalog {
 
-    private final CatalogView catalog;
+    final CatalogView catalog;
 
     TypeCatalog(CatalogView catalog) {
         this.catalog = catalog;

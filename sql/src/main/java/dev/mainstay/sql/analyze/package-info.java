@@ -29,9 +29,9 @@
 /// [RoutineExpressionAnalyzer], [ExprLocations], [ExpressionEquality], [QueryEquality],
 /// [Mutability].
 ///
-/// **Calls:** [FunctionCallAnalyzer], [FunctionLookup], [OperatorLookup], [OverloadResolution],
-/// [OverloadCandidate], [Polymorphism], [CallChecks], [SetReturningCalls], [AggregateAnalyzer],
-/// [AggregateLevels], [OrderedSetAnalyzer], [WindowCallAnalyzer].
+/// **Calls:** [FunctionCallAnalyzer], [FunctionLookup], [SupportFunctions], [OperatorLookup],
+/// [OverloadResolution], [OverloadCandidate], [Polymorphism], [CallChecks], [SetReturningCalls],
+/// [AggregateAnalyzer], [AggregateLevels], [OrderedSetAnalyzer], [WindowCallAnalyzer].
 ///
 /// **Names:** [ColumnReferences], [ColumnLookup], [RelationLookup], [RowFieldLookup],
 /// [VariableReferences], [VariableResolver], [QualifiedName], [UnknownNameErrors], [RegTypeNames],

@@ -4,6 +4,8 @@ import dev.mainstay.sql.ast.Expression.CollateClause;
 import dev.mainstay.sql.ast.TableElement.ColumnDef;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.kind.CastContext;
+import dev.mainstay.sql.kind.CastMethod;
 import dev.mainstay.sql.kind.PolicyCommand;
 import dev.mainstay.sql.kind.TriggerEvent;
 import java.util.List;
@@ -149,6 +151,30 @@ public sealed interface ObjectStmt extends Statement {
             @Nullable TypeName returnType,
             List<DefElem> options,
             @Nullable List<Statement> sqlBody)
+            implements ObjectStmt {}
+
+    /// @param args null in the old syntax, which has the option `basetype` instead
+    record CreateAggregateStmt(
+            boolean replace,
+            List<String> defnames,
+            @Nullable List<FunctionParameter> args,
+            List<DefElem> definition)
+            implements ObjectStmt {}
+
+    record CreateOperatorStmt(List<String> defnames, List<DefElem> definition)
+            implements ObjectStmt {}
+
+    /// ALTER OPERATOR … SET (…).
+    record AlterOperatorStmt(ObjectWithArgs opername, List<DefElem> options)
+            implements ObjectStmt {}
+
+    /// @param types the source and the target, as its `args`
+    /// @param func null unless `method` is FUNCTION
+    record CreateCastStmt(
+            ObjectWithArgs types,
+            @Nullable ObjectWithArgs func,
+            CastMethod method,
+            CastContext context)
             implements ObjectStmt {}
 
     /// RETURN, in the body of a SQL function only.

@@ -35,6 +35,8 @@ public final class CatalogCodec {
         switch (object) {
             case Relation relation -> RelationCodec.write(to, relation);
             case Routine routine -> RoutineCodec.write(to, routine);
+            case UserOperator operator -> operator.write(to);
+            case UserCast cast -> cast.write(to);
             case Publication publication -> PublicationCodec.write(to, publication);
             case PublicationMember member -> PublicationCodec.write(to, member);
             case Subscription subscription -> SubscriptionCodec.write(to, subscription);
@@ -104,6 +106,8 @@ public final class CatalogCodec {
         return switch ((char) DatabaseKeys.kind(key)) {
             case CatalogPrefix.RELATION -> RelationCodec.read(from);
             case CatalogPrefix.ROUTINE -> RoutineCodec.read(from);
+            case CatalogPrefix.OPERATOR -> UserOperator.read(from);
+            case CatalogPrefix.CAST -> UserCast.read(from);
             case CatalogPrefix.PUBLICATION -> PublicationCodec.readPublication(from);
             case CatalogPrefix.PUBLICATION_MEMBER -> PublicationCodec.readMember(from);
             case CatalogPrefix.SUBSCRIPTION -> SubscriptionCodec.read(from);

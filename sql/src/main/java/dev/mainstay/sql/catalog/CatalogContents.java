@@ -152,6 +152,7 @@ final class CatalogContents {
             }
             case Comment _, Grants _, DefaultGrants _, RoleMembership _, RoleSettings _ -> {}
             case Publication _, PublicationMember _, Subscription _ -> {}
+            case UserOperator _, UserCast _ -> {}
             case TableStatistics _, Extension _, PgDatabase _ -> {}
         }
     }

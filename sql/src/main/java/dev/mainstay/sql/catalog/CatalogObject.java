@@ -19,6 +19,8 @@ public sealed interface CatalogObject
                 Routine,
                 Subscription,
                 TableStatistics,
+                UserCast,
+                UserOperator,
                 UserType {
 
     /// Returns the object's key within its database, which never changes. The store has the object

@@ -37,6 +37,11 @@ final class MentionedOids {
                 found.add(routine.references());
             }
             case Extension extension -> found.add(extension.oid(), extension.namespace());
+            case UserOperator o ->
+                    found.add(
+                            o.oid(), o.namespace(), o.left(), o.right(), o.result(), o.function());
+            case UserCast cast ->
+                    found.add(cast.oid(), cast.source(), cast.target(), cast.function());
             case Publication publication -> found.add(publication.oid());
             case PublicationMember member -> {
                 found.add(member.oid(), member.publication(), member.object());

@@ -28,7 +28,9 @@ final class NameKeys {
             case Publication p -> Set.of(CatalogKeys.name(CatalogPrefix.PUBLICATION, 0, p.name()));
             case Subscription s ->
                     Set.of(CatalogKeys.name(CatalogPrefix.SUBSCRIPTION, s.database(), s.name()));
-            case PublicationMember _ -> Set.of();
+            case UserOperator o ->
+                    Set.of(CatalogKeys.name(CatalogPrefix.OPERATOR, o.namespace(), o.signature()));
+            case PublicationMember _, UserCast _ -> Set.of();
             case Comment _, Grants _, DefaultGrants _, RoleMembership _, RoleSettings _ -> Set.of();
             case TableStatistics _ -> Set.of();
             case Extension e ->

@@ -153,6 +153,9 @@ public final class PastCatalog {
             case Namespace schema ->
                     new Namespace(schema.oid(), schema.name(), todaysOwner(schema));
             case UserType type -> withOwner(type, todaysOwner(type));
+            case UserOperator operator ->
+                    operator.with(operator.namespace(), todaysOwner(operator));
+            case UserCast _ -> old;
             case Routine routine -> merge(routine, now instanceof Routine kept ? kept : null);
             case Publication publication ->
                     publication.with(publication.name(), todaysOwner(publication));
@@ -186,7 +189,9 @@ public final class PastCatalog {
 
     private Routine merge(Routine old, @Nullable Routine now) {
         if (now != null
-                && !(old.source().equals(now.source()) && old.settings().equals(now.settings()))) {
+                && !(old.source().equals(now.source())
+                        && Objects.equals(old.aggregate(), now.aggregate())
+                        && old.settings().equals(now.settings()))) {
             noteRedefined(old.oid());
         }
         return withOwner(old, todaysOwner(old));
@@ -205,6 +210,8 @@ public final class PastCatalog {
                     open.add(outer.oid());
                 } else if (user instanceof Routine routine) {
                     open.add(routine.oid());
+                } else if (user instanceof UserOperator operator) {
+                    open.add(operator.oid());
                 }
             }
         }
@@ -277,6 +284,7 @@ public final class PastCatalog {
             case Namespace schema -> schema.owner();
             case UserType type -> type.owner();
             case Routine routine -> routine.owner();
+            case UserOperator operator -> operator.owner();
             case Publication publication -> publication.owner();
             case Extension extension -> extension.owner();
             default -> throw new AssertionError(object);
@@ -364,6 +372,7 @@ public final class PastCatalog {
                 r.settings(),
                 r.source(),
                 r.isStandard(),
-                r.references());
+                r.references(),
+                r.aggregate());
     }
 }

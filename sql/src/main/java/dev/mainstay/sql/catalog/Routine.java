@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A user-defined function or procedure; a row of `pg_proc`.
+/// A user-defined function, procedure or aggregate; a row of `pg_proc`.
 ///
 /// @param returnType the type of one row if it returns a set
 /// @param parallel only shown
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param source the quoted body, or the body as SQL if `isStandard`
 /// @param isStandard whether it has a body of the SQL standard: RETURN or BEGIN ATOMIC
 /// @param references the objects that a standard body, defaults and types name
+/// @param aggregate null unless it is an aggregate, which has no body
 public record Routine(
         int oid,
         int namespace,
@@ -40,7 +41,8 @@ public record Routine(
         Map<String, String> settings,
         String source,
         boolean isStandard,
-        List<Relation.Reference> references)
+        List<Relation.Reference> references,
+        @Nullable AggregateDefinition aggregate)
         implements CatalogObject {
 
     /// A parameter, or a column of RETURNS TABLE.

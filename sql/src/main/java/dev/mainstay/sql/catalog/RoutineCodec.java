@@ -5,6 +5,8 @@ import dev.mainstay.sql.kind.ParallelSafety;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
+import dev.mainstay.sql.txn.Feature;
+import java.util.Objects;
 
 /// Encodes and decodes a [Routine]. Part of the disk format: new fields come last.
 final class RoutineCodec {
@@ -31,7 +33,9 @@ final class RoutineCodec {
         CatalogCodec.settings(to, routine.settings())
                 .text(routine.source())
                 .flag(routine.isStandard())
-                .list(routine.references(), RelationCodec::reference);
+                .list(routine.references(), RelationCodec::reference)
+                .since(Feature.USER_OPERATORS)
+                .optional(routine.aggregate(), RoutineCodec::aggregate);
     }
 
     static Routine read(CatalogFieldReader from) {
@@ -55,7 +59,8 @@ final class RoutineCodec {
                 from.texts(),
                 from.text(),
                 from.flag(),
-                from.list(RelationCodec::reference));
+                from.list(RelationCodec::reference),
+                from.optional(RoutineCodec::aggregate));
     }
 
     private static void parameter(CatalogFieldWriter to, Parameter parameter) {
@@ -68,5 +73,48 @@ final class RoutineCodec {
     private static Parameter parameter(CatalogFieldReader from) {
         return new Parameter(
                 from.text(), ParameterMode.of(from.letter()), from.number(), from.optional());
+    }
+
+    private static void aggregate(CatalogFieldWriter to, AggregateDefinition aggregate) {
+        to.optional(aggregate.plain(), RoutineCodec::implementation)
+                .optional(aggregate.moving(), RoutineCodec::implementation)
+                .number(aggregate.combine())
+                .number(aggregate.serialize())
+                .number(aggregate.deserialize())
+                .number(aggregate.sortOperator());
+    }
+
+    private static AggregateDefinition aggregate(CatalogFieldReader from) {
+        return new AggregateDefinition(
+                Objects.requireNonNull(from.optional(RoutineCodec::implementation)),
+                from.optional(RoutineCodec::implementation),
+                from.number(),
+                from.number(),
+                from.number(),
+                from.number());
+    }
+
+    private static void implementation(
+            CatalogFieldWriter to, AggregateDefinition.Implementation way) {
+        to.number(way.transition())
+                .number(way.inverse())
+                .number(way.finalFunction())
+                .flag(way.isFinalExtra())
+                .letter(way.finalModify())
+                .number(way.stateType())
+                .number(way.stateSpace())
+                .optional(way.initial());
+    }
+
+    private static AggregateDefinition.Implementation implementation(CatalogFieldReader from) {
+        return new AggregateDefinition.Implementation(
+                from.number(),
+                from.number(),
+                from.number(),
+                from.flag(),
+                from.letter(),
+                from.number(),
+                from.number(),
+                from.optional());
     }
 }

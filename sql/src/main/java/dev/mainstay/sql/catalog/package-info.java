@@ -6,8 +6,8 @@
 /// Start at [CatalogView] for reading, [CatalogEditor] for writing, and [Relation].
 ///
 /// - Descriptors: [CatalogObject], [Relation], [StoredSql], [Routine], [UserType], [Extension],
-///   [ExtensionMembers], [PgDatabase], [Comment], [TableStatistics], [ObjectAddress],
-///   [DerivedOids].
+///   [ExtensionMembers], [AggregateDefinition], [UserOperator], [UserCast], [PgDatabase],
+///   [Comment], [TableStatistics], [ObjectAddress], [DerivedOids].
 /// - Logical replication: [Publication], [PublicationMember], [PublicationCodec], [Subscription],
 ///   [SubscriptionCodec], [PublishedTable], [ReplicaIdentity].
 /// - Roles and privileges: [Grants], [DefaultGrants], [RoleMembership], [RoleSettings],

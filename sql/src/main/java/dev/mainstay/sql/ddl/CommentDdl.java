@@ -76,7 +76,9 @@ final class CommentDdl {
                 new RolePermissions(ddl).checkComment(oid);
                 yield new ObjectAddress(BuiltInObjects.CLASS_ROLE, oid, 0);
             }
-            case FUNCTION, PROCEDURE, ROUTINE -> {
+            case OPERATOR -> new OperatorDdl(ddl).owned(object).address();
+            case CAST -> new CastDdl(ddl).owned(object).address();
+            case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE -> {
                 var routine = new RoutineNames(ddl).get(type, object);
                 ddl.permissions().checkOwner(routine);
                 yield ObjectDependencies.procedure(routine.oid());

@@ -14,6 +14,7 @@ import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Routine.Parameter;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.routine.RoutineExecutor;
@@ -35,23 +36,38 @@ final class CreateRoutine {
     }
 
     void run(CreateFunctionStmt statement) {
-        int namespace = ddl.creationNamespace(statement.funcname());
-        var name = statement.funcname().getLast();
-        ddl.checkCreatable(namespace, name);
-        var draft = new RoutineDraft();
-        draft.namespace = namespace;
-        draft.name = name;
-        draft.kind = statement.isProcedure() ? RoutineKind.PROCEDURE : RoutineKind.FUNCTION;
-        draft.owner = ddl.owner();
-        draft.parameters = parameters(statement.parameters());
+        var draft =
+                draft(
+                        statement.funcname(),
+                        statement.isProcedure() ? RoutineKind.PROCEDURE : RoutineKind.FUNCTION,
+                        statement.parameters());
         result(draft, statement.returnType());
         new RoutineOptions(ddl, draft).set(statement.options());
         RoutineSignatures.check(draft.build(), ddl.view());
         body(draft, statement);
+        store(draft, statement.replace());
+    }
+
+    /// Begins a routine of any kind.
+    RoutineDraft draft(List<String> name, RoutineKind kind, List<FunctionParameter> parameters) {
+        var draft = new RoutineDraft();
+        draft.namespace = ddl.creationNamespace(name);
+        draft.name = name.getLast();
+        ddl.checkCreatable(draft.namespace, draft.name);
+        draft.kind = kind;
+        draft.owner = ddl.owner();
+        draft.parameters = parameters(parameters);
+        return draft;
+    }
+
+    /// Stores the routine. It depends on the draft's references, and on the types that this class
+    /// has resolved.
+    void store(RoutineDraft draft, boolean mayReplace) {
+        references.addAll(draft.references);
         draft.references = new ArrayList<>(references);
         var known = findExisting(draft);
         if (known != null) {
-            replace(statement, draft, known);
+            replace(mayReplace, draft, known);
             return;
         }
         draft.oid = ddl.newOid();
@@ -62,7 +78,8 @@ final class CreateRoutine {
         var routine = draft.build();
         // Stored before its body is checked, since it may call itself.
         ddl.put(routine);
-        if (!"off".equals(ddl.context.env().setting("check_function_bodies"))) {
+        if (draft.aggregate == null
+                && !"off".equals(ddl.context.env().setting("check_function_bodies"))) {
             RoutineExecutor.check(routine, ddl.view(), ddl.context.env().formats());
         }
     }
@@ -127,7 +144,7 @@ final class CreateRoutine {
     }
 
     /// Resolves a type name. Errors have no position.
-    private int type(TypeName written) {
+    int type(TypeName written) {
         try {
             return used(written);
         } catch (SqlException e) {
@@ -231,30 +248,40 @@ final class CreateRoutine {
 
     private @Nullable Routine findExisting(RoutineDraft draft) {
         var wanted = draft.build().inputTypes();
-        for (var routine : ddl.view().routines(draft.name)) {
-            if (routine.namespace() == draft.namespace && routine.inputTypes().equals(wanted)) {
+        for (var known : ProcedureCatalog.named(ddl.view(), draft.name)) {
+            if (known.namespace() == draft.namespace && known.argumentTypes().equals(wanted)) {
+                var routine = ddl.view().routine(known.oid());
+                if (routine == null) {
+                    throw duplicate(draft);
+                }
                 return routine;
             }
         }
         return null;
     }
 
-    private void replace(CreateFunctionStmt statement, RoutineDraft draft, Routine known) {
-        if (!statement.replace()) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_FUNCTION,
-                    "function \"" + draft.name + "\" already exists with same argument types");
+    private static SqlException duplicate(RoutineDraft draft) {
+        return new SqlException(
+                SqlState.DUPLICATE_FUNCTION,
+                "function \"" + draft.name + "\" already exists with same argument types");
+    }
+
+    private void replace(boolean mayReplace, RoutineDraft draft, Routine known) {
+        if (!mayReplace) {
+            throw duplicate(draft);
         }
         ddl.permissions().checkOwner(known);
         if (known.kind() != draft.kind) {
             throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "cannot change routine kind")
                     .withDetail(
-                            "\"%s\" is a %s."
+                            "\"%s\" is %s."
                                     .formatted(
                                             known.name(),
-                                            known.kind() == RoutineKind.PROCEDURE
-                                                    ? "procedure"
-                                                    : "function"));
+                                            switch (known.kind()) {
+                                                case PROCEDURE -> "a procedure";
+                                                case AGGREGATE -> "an aggregate function";
+                                                case FUNCTION, WINDOW -> "a function";
+                                            }));
         }
         var problem = incompatibility(known, draft);
         if (problem != null) {
@@ -262,10 +289,7 @@ final class CreateRoutine {
                     .withHint(
                             "Use DROP %s %s first."
                                     .formatted(
-                                            known.kind() == RoutineKind.PROCEDURE
-                                                    ? "PROCEDURE"
-                                                    : "FUNCTION",
-                                            new RoutineNames(ddl).signature(known)));
+                                            known.kind(), new RoutineNames(ddl).signature(known)));
         }
         draft.oid = known.oid();
         draft.owner = known.owner();
@@ -310,6 +334,13 @@ final class CreateRoutine {
     void run(AlterFunctionStmt statement) {
         var routine = new RoutineNames(ddl).get(statement.objtype(), statement.func());
         ddl.permissions().checkOwner(routine);
+        if (routine.kind() == RoutineKind.AGGREGATE) {
+            throw new SqlException(
+                    SqlState.WRONG_OBJECT_TYPE,
+                    "\""
+                            + String.join(".", statement.func().names())
+                            + "\" is an aggregate function");
+        }
         var draft = new RoutineDraft(routine);
         new RoutineOptions(ddl, draft).set(statement.actions());
         ddl.put(draft.build());

@@ -66,6 +66,10 @@ final class DdlDispatcher {
             case ObjectStmt.CreateFunctionStmt create -> new CreateRoutine(ddl).run(create);
             case ObjectStmt.CreatePolicyStmt create -> new PolicyDdl(ddl).create(create);
             case ObjectStmt.AlterPolicyStmt alter -> new PolicyDdl(ddl).alter(alter);
+            case ObjectStmt.CreateAggregateStmt create -> new CreateAggregate(ddl, create).run();
+            case ObjectStmt.CreateOperatorStmt create -> new OperatorDdl(ddl).create(create);
+            case ObjectStmt.AlterOperatorStmt alter -> new OperatorDdl(ddl).alter(alter);
+            case ObjectStmt.CreateCastStmt create -> new CastDdl(ddl).create(create);
             case ObjectStmt.CreateTrigStmt create -> new TriggerDdl(ddl).create(create);
             case ObjectStmt.AlterFunctionStmt alter -> new CreateRoutine(ddl).run(alter);
             case ObjectStmt.ReturnStmt _ -> throw SqlException.unsupported("RETURN");

@@ -1,5 +1,8 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.deparse.ObjectDescriptions;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
@@ -55,5 +58,12 @@ final class DdlErrors {
 
     static SqlException invalidParameter(String message) {
         return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
+    }
+
+    static SqlException requiredBySystem(ObjectAddress object, CatalogView catalog) {
+        return new SqlException(
+                SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+                "cannot drop %s because it is required by the database system"
+                        .formatted(new ObjectDescriptions(catalog).of(object)));
     }
 }

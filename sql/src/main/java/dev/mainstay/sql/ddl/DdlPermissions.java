@@ -16,9 +16,9 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.RelationKind;
-import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.query.Query;
 import java.util.List;
+import java.util.Locale;
 
 /// Checks that the current role may create or change an object, and throws 42501 if not.
 final class DdlPermissions {
@@ -100,8 +100,18 @@ final class DdlPermissions {
 
     void checkOwner(Routine routine) {
         if (!hasPrivilegesOf(routine.owner())) {
-            var kind = routine.kind() == RoutineKind.PROCEDURE ? "procedure " : "function ";
+            var kind = routine.kind().name().toLowerCase(Locale.ROOT) + " ";
             throw denied("must be owner of " + kind + routine.name());
+        }
+    }
+
+    /// Checks that the user may call a function, which an aggregate, operator or cast is about to
+    /// do for others.
+    void checkExecute(int function) {
+        var catalog = ddl.view();
+        var routine = catalog.routine(function);
+        if (routine != null) {
+            AccessControl.checkExecute(catalog, user.oid(), routine);
         }
     }
 

@@ -12,6 +12,7 @@ import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -79,6 +80,7 @@ final class DropOwned {
             case UserType t when roles.contains(t.owner()) ->
                     new ObjectAddress(BuiltInObjects.CLASS_TYPE, t.oid(), 0);
             case Routine f when roles.contains(f.owner()) -> ObjectDependencies.procedure(f.oid());
+            case UserOperator o when roles.contains(o.owner()) -> o.address();
             case Publication p when roles.contains(p.owner()) -> PublicationDdl.address(p);
             case Extension e when roles.contains(e.owner()) ->
                     new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, e.oid(), 0);

@@ -14,12 +14,14 @@ import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// DROP of named objects: resolves them, checks ownership, and passes them to [ObjectRemoval].
@@ -73,14 +75,32 @@ final class DropStatements {
                         : PublicationDdl.address(new PublicationDdl(ddl).owned(name));
             }
             case SCHEMA -> schema(statement, object.names().getFirst());
-            case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE -> routine(statement, object);
+            case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE ->
+                    ifExists(statement, () -> routine(statement, object));
             case TRIGGER -> trigger(statement, object);
             case POLICY -> {
                 var policy = new PolicyDdl(ddl).find(object.names());
                 yield policy == null ? missing(statement, object) : policy;
             }
+            case OPERATOR -> ifExists(statement, () -> new OperatorDdl(ddl).droppable(object));
+            case CAST -> ifExists(statement, () -> new CastDdl(ddl).owned(object).address());
             default -> missing(statement, object);
         };
+    }
+
+    /// Resolves an object whose name includes types. IF EXISTS also excuses a missing type or
+    /// schema.
+    private @Nullable ObjectAddress ifExists(DropStmt statement, Supplier<ObjectAddress> lookUp) {
+        try {
+            return lookUp.get();
+        } catch (SqlException e) {
+            if (e.state() == SqlState.UNDEFINED_FUNCTION
+                    || e.state() == SqlState.UNDEFINED_OBJECT
+                    || e.state() == SqlState.INVALID_SCHEMA_NAME) {
+                return absent(statement, e);
+            }
+            throw e;
+        }
     }
 
     private @Nullable ObjectAddress trigger(DropStmt statement, ObjectWithArgs object) {
@@ -117,6 +137,13 @@ final class DropStatements {
                 return null;
             }
             throw e;
+        }
+        if (statement.removeType() == ObjectType.FUNCTION
+                && routine.kind() == RoutineKind.AGGREGATE) {
+            throw new SqlException(
+                            SqlState.WRONG_OBJECT_TYPE,
+                            "\"" + String.join(".", object.names()) + "\" is an aggregate function")
+                    .withHint("Use DROP AGGREGATE to drop aggregate functions.");
         }
         if (!ddl.permissions().ownsSchema(routine.namespace())) {
             ddl.permissions().checkOwner(routine);

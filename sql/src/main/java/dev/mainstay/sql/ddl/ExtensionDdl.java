@@ -7,8 +7,11 @@ import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Extensions;
+import dev.mainstay.sql.function.OperatorCatalog;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// CREATE EXTENSION, which makes an extension's built-in objects available, and ALTER EXTENSION.
@@ -81,7 +84,16 @@ final class ExtensionDdl {
         ExtensionMembers.types(extension)
                 .forEach(type -> new TypeDdl(ddl).checkFree(namespace, type.name()));
         for (var member : ExtensionMembers.of(extension)) {
-            if (member.catalog() == BuiltInObjects.CLASS_PROCEDURE) {
+            if (member.catalog() == BuiltInObjects.CLASS_OPERATOR) {
+                var operator = BuiltInOperators.get(member.oid());
+                var there =
+                        OperatorCatalog.visible(ddl.view(), operator.name(), List.of(namespace));
+                if (OperatorCatalog.exact(there, operator.left(), operator.right()) != null) {
+                    throw new SqlException(
+                            SqlState.DUPLICATE_FUNCTION,
+                            "operator " + operator.name() + " already exists");
+                }
+            } else if (member.catalog() == BuiltInObjects.CLASS_PROCEDURE) {
                 var function = BuiltInProcedures.get(member.oid());
                 if (ddl.view().routines(function.name()).stream()
                         .anyMatch(own ->

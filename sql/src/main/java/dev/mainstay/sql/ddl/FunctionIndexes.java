@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -107,6 +108,7 @@ final class FunctionIndexes {
 
     private static boolean computesTheSame(Routine a, Routine b) {
         return a.source().equals(b.source())
+                && Objects.equals(a.aggregate(), b.aggregate())
                 && a.parameters().equals(b.parameters())
                 && a.isStrict() == b.isStrict()
                 && a.settings().equals(b.settings());
@@ -121,6 +123,11 @@ final class FunctionIndexes {
         var waiting = new ArrayDeque<>(List.of(function));
         while (!waiting.isEmpty()) {
             var called = waiting.remove();
+            var operators =
+                    UserOperator.all(ddl.view()).stream()
+                            .filter(operator -> operator.function() == called.oid())
+                            .toList();
+            operators.forEach(operator -> found.add(operator.oid()));
             var call =
                     Pattern.compile(
                             "(?i)(?<![\\w$])" + Pattern.quote(called.name()) + "\"?\\s*\\(");
@@ -128,7 +135,13 @@ final class FunctionIndexes {
                 Interrupts.check();
                 boolean isCaller =
                         routine.references().stream().anyMatch(use -> isCallOf(use, found))
-                                || (!routine.isStandard() && call.matcher(routine.source()).find());
+                                || (!routine.isStandard()
+                                        && (call.matcher(routine.source()).find()
+                                                || operators.stream()
+                                                        .anyMatch(operator ->
+                                                                routine.source()
+                                                                        .contains(
+                                                                                operator.name()))));
                 if (isCaller && found.add(routine.oid())) {
                     waiting.add(routine);
                 }
@@ -138,6 +151,8 @@ final class FunctionIndexes {
     }
 
     private static boolean isCallOf(Reference use, Set<Integer> functions) {
-        return use.catalog() == BuiltInObjects.CLASS_PROCEDURE && functions.contains(use.object());
+        return (use.catalog() == BuiltInObjects.CLASS_PROCEDURE
+                        || use.catalog() == BuiltInObjects.CLASS_OPERATOR)
+                && functions.contains(use.object());
     }
 }

@@ -115,7 +115,7 @@ final class GrantDdl {
 
     private static boolean matchesKind(GrantStmt statement, Routine routine) {
         return switch (statement.objtype()) {
-            case FUNCTION -> routine.kind() == RoutineKind.FUNCTION;
+            case FUNCTION -> routine.kind() != RoutineKind.PROCEDURE;
             case PROCEDURE -> routine.kind() == RoutineKind.PROCEDURE;
             case ROUTINE -> true;
             default -> false;

@@ -13,6 +13,8 @@ import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Subscription;
+import dev.mainstay.sql.catalog.UserCast;
+import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.txn.LockWait;
@@ -121,6 +123,7 @@ final class ObjectLocks {
             case Routine old ->
                     !old.name().equals(((Routine) after).name())
                             || old.namespace() != ((Routine) after).namespace();
+            case UserOperator old -> old.namespace() != ((UserOperator) after).namespace();
             case UserType _, Extension _ -> true;
             default -> false;
         };
@@ -154,6 +157,8 @@ final class ObjectLocks {
             case Relation relation -> lock(relation, TableLockMode.ACCESS_EXCLUSIVE);
             case Namespace _,
                     Routine _,
+                    UserOperator _,
+                    UserCast _,
                     UserType _,
                     Extension _,
                     Role _,

@@ -21,6 +21,8 @@ import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.catalog.TableStatistics;
+import dev.mainstay.sql.catalog.UserCast;
+import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.kind.DependencyType;
 import dev.mainstay.sql.kind.TypeKind;
@@ -136,6 +138,8 @@ final class ObjectReferences {
             }
             case UserType type -> role(type.owner());
             case Routine routine -> role(routine.owner());
+            case UserOperator operator -> role(operator.owner());
+            case UserCast _ -> {}
             case Extension extension -> role(extension.owner());
             case Publication publication -> role(publication.owner());
             case PublicationMember member -> {
@@ -197,6 +201,8 @@ final class ObjectReferences {
                 case Relation relation -> add(BuiltInObjects.CLASS_NAMESPACE, relation.namespace());
                 case UserType type -> add(BuiltInObjects.CLASS_NAMESPACE, type.namespace());
                 case Routine routine -> add(BuiltInObjects.CLASS_NAMESPACE, routine.namespace());
+                case UserOperator operator ->
+                        add(BuiltInObjects.CLASS_NAMESPACE, operator.namespace());
                 case Extension extension ->
                         add(BuiltInObjects.CLASS_NAMESPACE, extension.namespace());
                 default -> {}
@@ -226,6 +232,8 @@ final class ObjectReferences {
                             : catalog.relation(oid);
             case BuiltInObjects.CLASS_TYPE -> ofType(oid);
             case BuiltInObjects.CLASS_PROCEDURE -> catalog.routine(oid);
+            case BuiltInObjects.CLASS_OPERATOR -> UserOperator.find(catalog, oid);
+            case BuiltInObjects.CLASS_CAST -> UserCast.find(catalog, oid);
             case BuiltInObjects.CLASS_SUBSCRIPTION -> Subscription.find(catalog, oid);
             case BuiltInObjects.CLASS_ROLE -> catalog.role(oid);
             case BuiltInObjects.CLASS_PUBLICATION -> Publication.find(catalog, oid);

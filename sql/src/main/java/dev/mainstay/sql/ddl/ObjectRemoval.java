@@ -11,6 +11,8 @@ import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
+import dev.mainstay.sql.catalog.UserCast;
+import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
@@ -230,6 +232,10 @@ final class ObjectRemoval {
                     dropIfPresent(Publication.find(ddl.view(), node.object()));
             case BuiltInObjects.CLASS_PUBLICATION_TABLE, BuiltInObjects.CLASS_PUBLICATION_SCHEMA ->
                     dropIfPresent(PublicationMember.find(ddl.view(), node.object()));
+            case BuiltInObjects.CLASS_OPERATOR ->
+                    dropIfPresent(UserOperator.find(ddl.view(), node.object()));
+            case BuiltInObjects.CLASS_CAST ->
+                    dropIfPresent(UserCast.find(ddl.view(), node.object()));
             case BuiltInObjects.CLASS_TRIGGER -> trigger(node.object());
             case BuiltInObjects.CLASS_POLICY -> policy(node.object());
             case BuiltInObjects.CLASS_CONSTRAINT -> constraint(node.object());

@@ -17,6 +17,7 @@ import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Subscription;
+import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.deparse.ObjectDescriptions;
 import dev.mainstay.sql.error.SqlException;
@@ -83,6 +84,8 @@ final class OwnershipDdl {
                                 owned,
                                 "owner of ",
                                 new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, e.oid(), 0));
+                case UserOperator o when o.owner() == role ->
+                        add(catalog, owned, "owner of ", o.address());
                 case Publication p when p.owner() == role ->
                         add(catalog, owned, "owner of ", PublicationDdl.address(p));
                 case Subscription s when s.owner() == role ->
@@ -180,8 +183,13 @@ final class OwnershipDdl {
             new SubscriptionDdl(ddl).changeOwner(names.getFirst(), owner);
             return;
         }
+        if (statement.objectType() == ObjectType.OPERATOR) {
+            new OperatorDdl(ddl).changeOwner(statement.object(), owner);
+            return;
+        }
         var written = statement.object().type();
         if (statement.objectType() == ObjectType.FUNCTION
+                || statement.objectType() == ObjectType.AGGREGATE
                 || statement.objectType() == ObjectType.PROCEDURE
                 || statement.objectType() == ObjectType.ROUTINE) {
             new AlterRoutine(ddl).changeOwner(statement.objectType(), statement.object(), owner);
@@ -264,6 +272,7 @@ final class OwnershipDdl {
                 case PgDatabase d when d.owner() == from -> ddl.put(d.with(d.name(), to));
                 case Extension e when e.owner() == from ->
                         ddl.put(new Extension(e.oid(), e.name(), e.namespace(), to, e.version()));
+                case UserOperator o when o.owner() == from -> ddl.put(o.with(o.namespace(), to));
                 case Publication p when p.owner() == from ->
                         new PublicationDdl(ddl).changeOwner(p.name(), to);
                 case Subscription s

@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation.Reference;
+import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
@@ -70,9 +71,38 @@ final class QueryReferences {
         levels.pop();
     }
 
-    /// Returns the functions and operators that one node of an expression calls, except the
+    /// Returns the functions, operators and casts that one node of an expression calls, except the
     /// built-in ones, which cannot be dropped.
-    static List<ObjectAddress> called(Expr part) {
+    static List<ObjectAddress> called(Expr part, CatalogView catalog) {
+        var source =
+                switch (part) {
+                    case Expr.FunctionCall call
+                            when call.form() == Expr.Form.IMPLICIT_CAST
+                                    || call.form() == Expr.Form.EXPLICIT_CAST ->
+                            call.arguments().getFirst();
+                    case Expr.Relabel relabel -> relabel.argument();
+                    case Expr.CoerceViaText viaText -> viaText.argument();
+                    default -> null;
+                };
+        var found = new ArrayList<>(routines(part));
+        // Stored SQL is analyzed again whenever it is read, so it needs the cast and not only its
+        // function.
+        var cast =
+                source == null
+                        ? null
+                        : UserCast.find(catalog, base(source.type(), catalog), part.type());
+        if (cast != null) {
+            found.add(cast.address());
+        }
+        return found;
+    }
+
+    private static int base(int oid, CatalogView catalog) {
+        var type = catalog.type(oid);
+        return type == null || type.base() == 0 ? oid : base(type.base(), catalog);
+    }
+
+    private static List<ObjectAddress> routines(Expr part) {
         return switch (part) {
             case Expr.FunctionCall call -> procedure(call.function());
             case Expr.AggregateCall call -> procedure(call.function());
@@ -84,13 +114,13 @@ final class QueryReferences {
         };
     }
 
-    private static List<ObjectAddress> procedure(int oid) {
+    static List<ObjectAddress> procedure(int oid) {
         return isUsers(oid) || ExtensionMembers.find(oid) != null
                 ? List.of(new ObjectAddress(BuiltInObjects.CLASS_PROCEDURE, oid, 0))
                 : List.of();
     }
 
-    private static List<ObjectAddress> operators(List<Integer> oids) {
+    static List<ObjectAddress> operators(List<Integer> oids) {
         return oids.stream()
                 .filter(QueryReferences::isUsers)
                 .map(oid -> new ObjectAddress(BuiltInObjects.CLASS_OPERATOR, oid, 0))
@@ -118,7 +148,7 @@ final class QueryReferences {
 
                         default -> {}
                     }
-                    called(part).forEach(used -> add(used.catalog(), used.object(), 0));
+                    called(part, catalog).forEach(used -> add(used.catalog(), used.object(), 0));
                     if (isUsers(part.type()) && !(part instanceof Expr.Var)) {
                         add(BuiltInObjects.CLASS_TYPE, part.type(), 0);
                     }

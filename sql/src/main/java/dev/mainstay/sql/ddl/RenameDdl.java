@@ -53,7 +53,7 @@ final class RenameDdl {
             case DOMCONSTRAINT -> domainConstraint(statement);
             case TRIGGER -> trigger(statement);
             case POLICY -> new PolicyDdl(ddl).rename(object(statement).names(), name);
-            case FUNCTION, PROCEDURE, ROUTINE ->
+            case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE ->
                     new AlterRoutine(ddl).rename(statement.renameType(), object(statement), name);
             case PUBLICATION -> new PublicationDdl(ddl).rename(name(statement), name);
             case SUBSCRIPTION -> new SubscriptionDdl(ddl).rename(name(statement), name);
@@ -374,9 +374,13 @@ final class RenameDdl {
             new ExtensionDdl(ddl).move(object.names().getLast(), namespace);
             return;
         }
+        if (object != null && statement.objectType() == ObjectType.OPERATOR) {
+            new OperatorDdl(ddl).move(object, namespace);
+            return;
+        }
         boolean isRoutine =
                 switch (statement.objectType()) {
-                    case FUNCTION, PROCEDURE, ROUTINE -> true;
+                    case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE -> true;
                     default -> false;
                 };
         if (object != null && isRoutine) {

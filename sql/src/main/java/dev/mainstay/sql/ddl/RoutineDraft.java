@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.AggregateDefinition;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Routine.Parameter;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// A mutable copy of a routine, for the statement that creates or changes it.
 final class RoutineDraft {
@@ -35,6 +37,7 @@ final class RoutineDraft {
     String source = "";
     boolean isStandard;
     List<Reference> references = List.of();
+    @Nullable AggregateDefinition aggregate;
 
     RoutineDraft() {}
 
@@ -59,6 +62,7 @@ final class RoutineDraft {
         source = routine.source();
         isStandard = routine.isStandard();
         references = routine.references();
+        aggregate = routine.aggregate();
     }
 
     Routine build() {
@@ -82,6 +86,7 @@ final class RoutineDraft {
                 Collections.unmodifiableMap(new TreeMap<>(settings)),
                 source,
                 isStandard,
-                List.copyOf(references));
+                List.copyOf(references),
+                aggregate);
     }
 }

@@ -45,15 +45,17 @@ final class RoutineNames {
         }
         var routine = found.getFirst();
         boolean isWrong =
-                (type == ObjectType.FUNCTION && routine.kind() != RoutineKind.FUNCTION)
+                (type == ObjectType.FUNCTION && routine.kind() == RoutineKind.PROCEDURE)
                         || (type == ObjectType.PROCEDURE && routine.kind() != RoutineKind.PROCEDURE)
-                        || type == ObjectType.AGGREGATE;
+                        || (type == ObjectType.AGGREGATE
+                                && routine.kind() != RoutineKind.AGGREGATE);
         if (isWrong) {
             throw new SqlException(
                     SqlState.WRONG_OBJECT_TYPE,
-                    "%s is not %s %s"
+                    "%s%s is not %s %s"
                             .formatted(
-                                    signature(routine),
+                                    type == ObjectType.AGGREGATE ? "function " : "",
+                                    routine.name() + signature(routine.inputTypes()),
                                     type == ObjectType.AGGREGATE ? "an" : "a",
                                     kind(type)));
         }
@@ -64,7 +66,7 @@ final class RoutineNames {
         return type.keywords().toLowerCase(Locale.ROOT);
     }
 
-    private List<Integer> types(List<@Nullable TypeName> written) {
+    List<Integer> types(List<@Nullable TypeName> written) {
         var types = new ArrayList<Integer>();
         for (var type : written) {
             types.add(type == null ? 0 : TypeResolver.resolve(type, ddl.view()).type());
@@ -107,7 +109,13 @@ final class RoutineNames {
                 SqlState.UNDEFINED_FUNCTION,
                 types == null
                         ? "could not find a " + kind(type) + " named \"" + name + "\""
-                        : kind(type) + " " + name + signature(types) + " does not exist");
+                        : "%s %s%s does not exist"
+                                .formatted(
+                                        type == ObjectType.ROUTINE ? "function" : kind(type),
+                                        name,
+                                        type == ObjectType.AGGREGATE && types.isEmpty()
+                                                ? "(*)"
+                                                : signature(types)));
     }
 
     private String signature(List<Integer> types) {

@@ -10,6 +10,7 @@ import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Refuses the signatures that PostgreSQL refuses, because a dump with one would not restore there.
 final class RoutineSignatures {
@@ -81,13 +82,17 @@ final class RoutineSignatures {
         checkDeducible(output.type(), routine.inputTypes());
     }
 
-    /// A polymorphic result takes its type from an input of its family, and a range from a range.
     private static void checkDeducible(int result, List<Integer> inputs) {
-        for (var family : List.of(RANGES, COMPATIBLE_RANGES, SIMPLE, COMPATIBLE)) {
-            if (family.contains(result) && inputs.stream().noneMatch(family::contains)) {
-                throw invalid("cannot determine result data type");
-            }
+        if (!isDeducible(result, inputs)) {
+            throw invalid("cannot determine result data type");
         }
+    }
+
+    /// A polymorphic result takes its type from an input of its family, and a range from a range.
+    static boolean isDeducible(int result, List<Integer> inputs) {
+        return Stream.of(RANGES, COMPATIBLE_RANGES, SIMPLE, COMPATIBLE)
+                .allMatch(family ->
+                        !family.contains(result) || inputs.stream().anyMatch(family::contains));
     }
 
     private static SqlException invalid(String message) {

@@ -2,7 +2,6 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
-import dev.mainstay.sql.analyze.Mutability;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
@@ -58,7 +57,7 @@ final class RowFilterAnalysis {
                         ? rows.operators().stream()
                                 .anyMatch(one ->
                                         isMutable(BuiltInOperators.get(one).function(), catalog))
-                        : isMutable(Mutability.function(part), catalog);
+                        : isMutable(ExprTree.function(part), catalog);
         return isMutable ? "User-defined or built-in mutable functions are not allowed." : null;
     }
 

@@ -13,6 +13,7 @@ import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.kind.TypeKind;
@@ -66,6 +67,7 @@ final class StoredSqlRewrite {
                 }
                 case UserType type -> named.addAll(List.of(type.oid(), type.array()));
                 case Routine routine -> named.add(routine.oid());
+                case UserOperator operator -> named.add(operator.oid());
                 case Extension extension ->
                         ExtensionMembers.of(extension.oid())
                                 .forEach(member -> named.add(member.oid()));

@@ -83,7 +83,7 @@ final class StoredSqlWriter {
                                             oid.intValue(),
                                             0));
                         }
-                        for (var used : QueryReferences.called(part)) {
+                        for (var used : QueryReferences.called(part, catalog)) {
                             found.add(new Reference(dependent, used.catalog(), used.object(), 0));
                         }
                         if (Integer.compareUnsigned(part.type(), CatalogKeys.FIRST_OID) >= 0) {

@@ -18,6 +18,8 @@
 /// - Constraints and indexes: [KeyConstraintDdl], [KeyFromIndex], [CheckConstraintDdl],
 ///   [ForeignKeyDdl], [CreateIndex], [AlterIndex], [Reindex], [FunctionIndexes], [OperatorClasses],
 ///   [ConcurrentIndexes], [IndexPhases].
+/// - Aggregates, operators and casts: [CreateAggregate], [OperatorDdl], [CastDdl],
+///   [DefinitionOptions].
 /// - Routines and triggers: [CreateRoutine], [AlterRoutine], [RoutineNames], [RoutineOptions],
 ///   [RoutineSignatures], [StandardBody], [TriggerDdl], [PolicyDdl], [TransitionTables].
 /// - Other objects: [ViewDdl], [SequenceDdl], [SequenceOptions], [TypeDdl], [DomainDdl],

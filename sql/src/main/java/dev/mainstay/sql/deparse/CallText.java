@@ -1,7 +1,9 @@
 package dev.mainstay.sql.deparse;
 
+import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +20,7 @@ final class CallText {
                 && SpecialFormText.write(out, call, procedure, arguments)) {
             return;
         }
-        out.add(out.names.objects().procedure(procedure));
-        if (out.style.isExact() && out.catalog().routine(call.function()) != null) {
-            // The comment binds the call to this overload. Older builds skip it.
-            out.add("/*oid " + Integer.toUnsignedString(call.function()) + "*/");
-        }
-        out.add("(");
+        name(out, procedure).add("(");
         var notation = call.notation();
         if (notation == null) {
             arguments(out, arguments, call.isVariadic());
@@ -31,6 +28,15 @@ final class CallText {
             writtenArguments(out, call, notation, procedure.inputNames());
         }
         out.add(")");
+    }
+
+    private static SqlWriter name(SqlWriter out, Procedure procedure) {
+        out.add(out.names.objects().procedure(procedure));
+        if (out.style.isExact() && out.catalog().routine(procedure.oid()) != null) {
+            // The comment binds the call to this overload. Older builds skip it.
+            out.add("/*oid " + Integer.toUnsignedString(procedure.oid()) + "*/");
+        }
+        return out;
     }
 
     private static void arguments(SqlWriter out, List<Expr> arguments, boolean isVariadic) {
@@ -61,8 +67,7 @@ final class CallText {
 
     static void aggregate(SqlWriter out, Expr.AggregateCall call) {
         var procedure = ProcedureCatalog.get(out.catalog(), call.function());
-        out.add(out.names.objects().procedure(procedure))
-                .add(call.isDistinct() ? "(DISTINCT " : "(");
+        name(out, procedure).add(call.isDistinct() ? "(DISTINCT " : "(");
         if (OrderedSetAggregates.contains(procedure.oid())) {
             out.expressions(call.direct(), true);
             out.add(") WITHIN GROUP (ORDER BY ");
@@ -114,12 +119,15 @@ final class CallText {
     }
 
     static void window(SqlWriter out, Expr.WindowCall call) {
-        out.add(out.names.objects().procedure(ProcedureCatalog.get(out.catalog(), call.function())))
-                .add("(");
+        var procedure = ProcedureCatalog.get(out.catalog(), call.function());
+        name(out, procedure).add("(");
         if (call.isStar()) {
             out.add("*");
         } else {
-            out.expressions(call.arguments(), true);
+            arguments(
+                    out,
+                    call.arguments(),
+                    procedure.variadic() != 0 && procedure.variadic() != Oids.ANY);
         }
         filter(out, call.filter());
         out.add(") OVER ");

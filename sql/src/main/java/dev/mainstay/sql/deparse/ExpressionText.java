@@ -190,6 +190,7 @@ final class ExpressionText {
         out.clause("CASE", 0, SqlWriter.PART, 0);
         if (choice.operand() != null) {
             out.add(" ");
+            choice.whens().forEach(when -> OperatorText.checkImplied(out, when.condition()));
             write(out, choice.operand(), true);
         }
         for (var when : choice.whens()) {

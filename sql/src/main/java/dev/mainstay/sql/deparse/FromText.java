@@ -219,6 +219,7 @@ final class FromText {
 
     private void condition(FromItem.Join join, int merged) {
         if (merged > 0) {
+            OperatorText.checkImplied(out, join.condition());
             out.add(" USING (");
             for (int i = 1; i <= merged; i++) {
                 out.add(i == 1 ? "" : ", ");

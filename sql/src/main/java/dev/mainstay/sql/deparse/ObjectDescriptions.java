@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Subscription;
+import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.ProcedureCatalog;
@@ -209,8 +210,12 @@ public final class ObjectDescriptions {
         return "cast from " + names.type(source, -1) + " to " + names.type(target, -1);
     }
 
-    /// Describes an object of a kind that only extensions add.
+    /// Describes a cast, or an object of a kind that only extensions add.
     private String member(int oid) {
+        var cast = UserCast.find(catalog, oid);
+        if (cast != null) {
+            return cast(cast.source(), cast.target());
+        }
         var member = ExtensionMembers.find(oid);
         if (member == null) {
             return "object " + Integer.toUnsignedString(oid);

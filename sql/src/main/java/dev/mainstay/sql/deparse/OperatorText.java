@@ -3,9 +3,14 @@ package dev.mainstay.sql.deparse;
 import static dev.mainstay.sql.deparse.ExpressionText.operand;
 import static dev.mainstay.sql.deparse.ExpressionText.operatorName;
 
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Writes operators, AND, OR, NOT and the IS tests.
 final class OperatorText {
@@ -13,6 +18,9 @@ final class OperatorText {
     private OperatorText() {}
 
     static void call(SqlWriter out, Expr.OperatorCall call) {
+        if (call.kind() != OperatorForm.PLAIN) {
+            checkImplied(out, call);
+        }
         var arguments = call.arguments();
         if (call.kind() == OperatorForm.NULLIF) {
             out.add("NULLIF(");
@@ -86,8 +94,32 @@ final class OperatorText {
     static void rows(SqlWriter out, Expr.RowCompare comparison) {
         out.add("(");
         ExpressionText.row(out, comparison.left());
-        out.add(" " + operatorName(out, comparison.operators().getFirst()) + " ");
+        out.add(" " + ofRows(out, comparison.operators()) + " ");
         ExpressionText.row(out, comparison.right());
         out.add(")");
+    }
+
+    /// Returns the one operator that is written between two rows, whose columns' operators may be
+    /// in different schemas.
+    static String ofRows(SqlWriter out, List<Integer> operators) {
+        var names = operators.stream().map(oid -> operatorName(out, oid)).distinct().toList();
+        return names.size() == 1
+                ? names.getFirst()
+                : OperatorCatalog.get(out.catalog(), operators.getFirst()).name();
+    }
+
+    /// Refuses to store syntax that implies a user's `=`, such as NULLIF. The text has no place for
+    /// the operator's schema, so it would be read with another operator.
+    static void checkImplied(SqlWriter out, @Nullable Expr comparison) {
+        if (comparison instanceof Expr.Bool all) {
+            all.arguments().forEach(part -> checkImplied(out, part));
+        } else if (out.style.isExact()
+                && comparison instanceof Expr.OperatorCall call
+                && BuiltInOperators.of(call.operator()) == null) {
+            throw SqlException.unsupported(
+                            "storing IS DISTINCT FROM, NULLIF, a simple CASE or USING with a"
+                                    + " user-defined operator")
+                    .withHint("Write the operator itself.");
+        }
     }
 }

@@ -37,19 +37,19 @@ final class SubLinkText {
             }
             case Expr.RowCompare comparison -> {
                 list(out, comparison.left());
-                yield operatorName(out, comparison.operators().getFirst());
+                yield OperatorText.ofRows(out, comparison.operators());
             }
             case Expr.Bool all -> {
                 var left = new ArrayList<Expr>();
-                var operator = "";
+                var operators = new ArrayList<Integer>();
                 for (var argument : all.arguments()) {
                     if (argument instanceof Expr.OperatorCall call) {
                         left.add(call.arguments().getFirst());
-                        operator = operatorName(out, call.operator());
+                        operators.add(call.operator());
                     }
                 }
                 list(out, left);
-                yield operator;
+                yield OperatorText.ofRows(out, operators);
             }
             default -> throw new IllegalStateException(test.getClass().getSimpleName());
         };

@@ -88,7 +88,24 @@ public final class BuiltInOperators {
         return oid < 0 ? CollatedOperators.operator(oid) : BUILT_IN.byOid.get(oid);
     }
 
+    /// Returns an operator for the planner and the executor. Of a user's operator they learn
+    /// nothing: it has no name, commutator or negator, and cannot hash or merge.
     public static Operator get(int oid) {
+        if (Integer.compareUnsigned(oid, Oids.FIRST_USER_OID) >= 0 && of(oid) == null) {
+            return new Operator(
+                    oid,
+                    0,
+                    "",
+                    OperatorKind.INFIX,
+                    Oids.ANY,
+                    Oids.ANY,
+                    Oids.ANY,
+                    0,
+                    0,
+                    0,
+                    false,
+                    false);
+        }
         return Objects.requireNonNull(of(oid), () -> "no operator " + oid);
     }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function;
 
+import dev.mainstay.sql.seed.Seed;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -45,6 +46,18 @@ public final class Builtins {
     public static @Nullable Aggregate aggregate(int oid) {
         var aggregate = ALL.aggregates.get(oid);
         return aggregate == null ? ALL.fallbackAggregates.get(oid) : aggregate;
+    }
+
+    /// Returns the built-in aggregate that PostgreSQL makes of these two functions, or null.
+    public static @Nullable Aggregate aggregateOf(int transition, int finalFunction) {
+        return Seed.of("pg_aggregate").rows().stream()
+                .filter(row ->
+                        row.oid("aggtransfn") == transition
+                                && row.oid("aggfinalfn") == finalFunction
+                                && row.letter("aggkind") == 'n')
+                .findFirst()
+                .map(row -> aggregate(row.oid("aggfnoid")))
+                .orElse(null);
     }
 
     public Builtins zero(String source, Fn.Zero function) {

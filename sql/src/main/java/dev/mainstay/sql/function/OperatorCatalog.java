@@ -2,20 +2,55 @@ package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.ExtensionMembers;
+import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.function.BuiltInOperators.Operator;
+import dev.mainstay.sql.kind.OperatorKind;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up the operators that exist in a database, with their schemas.
 public final class OperatorCatalog {
 
+    /// The user-defined operators of one catalog state.
+    private record ByName(Map<String, List<Operator>> operators) {
+        static ByName of(CatalogView catalog) {
+            return new ByName(
+                    UserOperator.all(catalog).stream()
+                            .map(OperatorCatalog::opaque)
+                            .collect(Collectors.groupingBy(Operator::name)));
+        }
+    }
+
     private OperatorCatalog() {}
 
     public static @Nullable Operator of(CatalogView catalog, int oid) {
         var builtIn = BuiltInOperators.of(oid);
-        return builtIn == null ? null : placed(catalog, builtIn);
+        if (builtIn != null) {
+            return placed(catalog, builtIn);
+        }
+        var own = UserOperator.find(catalog, oid);
+        return own == null ? null : opaque(own);
+    }
+
+    /// Describes a user's operator without its hints, on which nothing relies.
+    private static Operator opaque(UserOperator own) {
+        return new Operator(
+                own.oid(),
+                own.namespace(),
+                own.name(),
+                own.left() == 0 ? OperatorKind.PREFIX : OperatorKind.INFIX,
+                own.left(),
+                own.right(),
+                own.result(),
+                0,
+                0,
+                own.function(),
+                false,
+                false);
     }
 
     /// Returns an operator that must exist, because an analyzed expression refers to it.
@@ -37,6 +72,8 @@ public final class OperatorCatalog {
                 found.add(placed);
             }
         }
+        var own = (ByName) catalog.derived().computeIfAbsent("operators", _ -> ByName.of(catalog));
+        found.addAll(own.operators.getOrDefault(name, List.of()));
         return found;
     }
 

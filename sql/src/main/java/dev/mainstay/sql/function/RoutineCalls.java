@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function;
 
+import dev.mainstay.sql.catalog.Routine;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,9 @@ public interface RoutineCalls {
 
     /// Calls a set-returning function; see [Fn.Rows].
     Iterator<@Nullable Object> rows(Procedure routine, CallSite call, @Nullable Object[] arguments);
+
+    /// Throws unless the current user may call the routine, which is an aggregate.
+    void checkExecute(Routine routine);
 
     static Fn function(Procedure routine) {
         if (routine.returnsSet()) {

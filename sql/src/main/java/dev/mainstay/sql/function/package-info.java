@@ -10,7 +10,8 @@
 /// `Formats.names()`, which [Env#formats] must supply.
 ///
 /// - Catalog data: [BuiltInProcedures], [BuiltInOperators], [BuiltInCasts], [DefaultOrders],
-///   [Extensions], [Procedure], [ProcedureCatalog], [OperatorCatalog].
+///   [Extensions], [Procedure], [ProcedureCatalog], [OperatorCatalog], [CastCatalog],
+///   [PolymorphicTypes].
 /// - Calling convention: [Fn], [Aggregate], [CallSite], [RowColumn], [Env], [StrictArguments],
 ///   [RoutineCalls], [TriggerCalls].
 /// - Collations: [CollatedOperators], [CollatedFunctions].

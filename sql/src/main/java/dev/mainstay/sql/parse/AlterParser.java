@@ -3,6 +3,7 @@ package dev.mainstay.sql.parse;
 import static dev.mainstay.sql.parse.Token.*;
 
 import dev.mainstay.sql.ast.DropBehavior;
+import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.ObjectStmt.AlterObjectSchemaStmt;
 import dev.mainstay.sql.ast.ObjectStmt.AlterOwnerStmt;
 import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
@@ -67,6 +68,10 @@ final class AlterParser {
         var statement = common(t, kind, object, ifExists);
         if (statement != null) {
             return statement;
+        }
+        if (kind == ObjectType.OPERATOR) {
+            t.expect(SET);
+            return new ObjectStmt.AlterOperatorStmt(object, DefinitionParser.list(t));
         }
         switch (kind) {
             case SCHEMA,

@@ -184,9 +184,11 @@ final class StatementParser {
                 }
                 throw t.syntaxError();
             }
-            case FUNCTION, PROCEDURE -> {
+            case FUNCTION, PROCEDURE, AGGREGATE -> {
                 if (persistence == Persistence.PERMANENT) {
-                    return RoutineParser.create(t, isReplacing);
+                    return t.is(AGGREGATE)
+                            ? OperatorParser.aggregate(t, isReplacing)
+                            : RoutineParser.create(t, isReplacing);
                 }
                 throw t.syntaxError();
             }
@@ -220,6 +222,12 @@ final class StatementParser {
             case SUBSCRIPTION -> SubscriptionParser.create(t);
             case DATABASE -> DatabaseParser.create(t);
             case EXTENSION -> DatabaseParser.createExtension(t);
+            case CAST -> OperatorParser.cast(t);
+            case OPERATOR ->
+                    (t.peek(1) == Token.CLASS || t.peek(1) == Token.FAMILY)
+                                    && t.peek(2) != Token.DOT
+                            ? null
+                            : OperatorParser.operator(t);
             default -> null;
         };
     }

@@ -65,8 +65,8 @@ final class Costs {
     /// Returns whether the node itself runs a subquery or a user-defined function.
     static boolean isExpensive(Expr node) {
         return node instanceof Expr.SubPlan
-                || (node instanceof Expr.FunctionCall call
-                        && BuiltInProcedures.of(call.function()) == null);
+                || (ExprTree.function(node) != 0
+                        && BuiltInProcedures.of(ExprTree.function(node)) == null);
     }
 
     private static void add(Expr expression, double[] sum) {

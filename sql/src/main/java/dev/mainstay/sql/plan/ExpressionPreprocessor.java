@@ -1,9 +1,14 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.OperatorForm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -56,6 +61,8 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
             case Expr.Param parameter when !parameter.isExecution() -> parameter(parameter);
             case Expr.FunctionCall call when BuiltInProcedures.of(call.function()) == null ->
                     userFunction(call);
+            case Expr.OperatorCall call when isUsers(call) ->
+                    apply(asFunctionCall(call, level.planning.context.catalog()));
             case Expr.SubLink link -> new SubPlanPlanner(level, scope).plan(link, this);
             case Expr.AggregateCall call when call.levelsUp() > 0 -> outer(call, call.levelsUp());
             case Expr.Grouping call when call.levelsUp() > 0 -> outer(call, call.levelsUp());
@@ -85,6 +92,27 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
         }
         var value = keepsKeys ? null : level.planning.context.argument(parameter);
         return value == null ? withoutLocation(parameter) : value;
+    }
+
+    static boolean isUsers(Expr.OperatorCall call) {
+        return call.kind() == OperatorForm.PLAIN && BuiltInOperators.of(call.operator()) == null;
+    }
+
+    /// Replaces a user's operator by its function, which can be inlined.
+    static Expr asFunctionCall(Expr.OperatorCall call, CatalogView catalog) {
+        boolean isVolatile =
+                ProcedureCatalog.get(catalog, call.function()).volatility() == Volatility.VOLATILE;
+        return new Expr.FunctionCall(
+                call.function(),
+                call.type(),
+                -1,
+                false,
+                false,
+                isVolatile,
+                Expr.Form.CALL,
+                call.arguments(),
+                null,
+                call.location());
     }
 
     private Expr userFunction(Expr.FunctionCall written) {

@@ -60,6 +60,12 @@ record IndexExpressions(
     /// @param arguments in a function's body, the arguments of the call
     private static Expr inlined(
             PlannerState planning, Expr expression, @Nullable List<Expr> arguments) {
+        if (expression instanceof Expr.OperatorCall call && ExpressionPreprocessor.isUsers(call)) {
+            return inlined(
+                    planning,
+                    ExpressionPreprocessor.asFunctionCall(call, planning.context.catalog()),
+                    arguments);
+        }
         if (expression instanceof Expr.Param parameter && arguments != null) {
             return arguments.get(parameter.number() - 1);
         }

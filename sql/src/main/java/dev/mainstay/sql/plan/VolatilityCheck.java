@@ -21,8 +21,7 @@ final class VolatilityCheck {
             case Expr.FunctionCall e -> e.isVolatile();
             case Expr.OperatorCall e -> isVolatile(e.function());
             case Expr.ScalarArrayCall e -> isVolatile(e.function());
-            case Expr.AggregateCall e -> isVolatile(e.function());
-            case Expr.WindowCall e -> isVolatile(e.function());
+
             case Expr.NextValue _ -> true;
             case Expr.SubPlan e -> e.isVolatile();
             default -> false;

@@ -15,6 +15,16 @@ public final class ExprTree {
 
     private ExprTree() {}
 
+    /// Returns the function that one node calls, directly or for an operator; else 0.
+    public static int function(Expr node) {
+        return switch (node) {
+            case Expr.FunctionCall call -> call.function();
+            case Expr.OperatorCall call -> call.function();
+            case Expr.ScalarArrayCall call -> call.function();
+            default -> 0;
+        };
+    }
+
     /// Returns true if `test` accepts the expression or any node below it, outside of subqueries.
     public static boolean contains(Expr expression, Predicate<Expr> test) {
         if (test.test(expression)) {

@@ -175,6 +175,11 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     }
 
     @Override
+    public void checkExecute(Routine routine) {
+        environment.check(routine);
+    }
+
+    @Override
     public int depth() {
         return depth;
     }

@@ -193,8 +193,8 @@ final class RoutineExpression {
         return ExprTree.contains(
                 expression,
                 part ->
-                        part instanceof Expr.FunctionCall call
-                                && usesSnapshot(call.function(), catalog));
+                        ExprTree.function(part) != 0
+                                && usesSnapshot(ExprTree.function(part), catalog));
     }
 
     private static boolean usesSnapshot(int function, CatalogView catalog) {

@@ -5,9 +5,9 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Trigger;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.deparse.ObjectNameText;
-import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.PolymorphicTypes;
 import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
@@ -52,10 +52,12 @@ record Signature(
                 int given = call.argumentTypes().get(input++).oid();
                 type = isPolymorphic(type) ? given : type;
             } else if (isPolymorphic(type)) {
-                type = call.resultType().oid();
-                if (type == Oids.RECORD) {
-                    throw SqlException.unsupported("several polymorphic OUT parameters");
-                }
+                type =
+                        PolymorphicTypes.resolve(
+                                type,
+                                routine.inputTypes(),
+                                call.argumentTypes(),
+                                call.env().catalog());
             }
             types.add(type);
         }

@@ -208,7 +208,10 @@ public final class SqlFunctionInliner {
                 || node instanceof Expr.AggregateCall
                 || node instanceof Expr.Grouping
                 || node instanceof Expr.CoerceToDomain
-                || (node instanceof Expr.FunctionCall call && call.isVolatile());
+                || (node instanceof Expr.FunctionCall call
+                        ? call.isVolatile()
+                        : ExprTree.function(node) != 0
+                                && BuiltInProcedures.of(ExprTree.function(node)) == null);
     }
 
     /// Analyzes a body of one plain SELECT, and gives it the column types of `entry`.

@@ -86,6 +86,10 @@ final class CommandTag {
                     create.isProcedure() ? "CREATE PROCEDURE" : "CREATE FUNCTION";
             case ObjectStmt.CreatePolicyStmt _ -> "CREATE POLICY";
             case ObjectStmt.AlterPolicyStmt _ -> "ALTER POLICY";
+            case ObjectStmt.CreateAggregateStmt _ -> "CREATE AGGREGATE";
+            case ObjectStmt.CreateOperatorStmt _ -> "CREATE OPERATOR";
+            case ObjectStmt.AlterOperatorStmt _ -> "ALTER OPERATOR";
+            case ObjectStmt.CreateCastStmt _ -> "CREATE CAST";
             case ObjectStmt.CreateTrigStmt _ -> "CREATE TRIGGER";
             case ObjectStmt.ReturnStmt _ -> "RETURN";
             case ObjectStmt.AlterFunctionStmt alter -> "ALTER " + alter.objtype().keywords();

@@ -33,7 +33,7 @@ public final class BuiltInComments {
     }
 
     /// Returns the comments on all objects with this oid, in any catalog, and on their columns.
-    static List<Comment> of(int object) {
+    public static List<Comment> of(int object) {
         return BY_OBJECT.getOrDefault(object, List.of());
     }
 

@@ -15,11 +15,14 @@ import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.UserCast;
+import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.kind.DependencyType;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 
@@ -85,6 +88,17 @@ public final class ObjectDependencies {
             case UserType type -> add(type);
             case Routine routine -> add(routine);
             case Extension extension -> add(extension);
+            case UserOperator operator -> {
+                inNamespace(operator.address(), operator.namespace());
+                onSignature(
+                        operator.address(),
+                        operator.function(),
+                        operator.left(),
+                        operator.right(),
+                        operator.result());
+            }
+            case UserCast cast ->
+                    onSignature(cast.address(), cast.function(), cast.source(), cast.target());
             case PublicationMember member -> add(member);
             default -> {}
         }
@@ -120,6 +134,13 @@ public final class ObjectDependencies {
         }
         // A use of an array type depends on the element type, which is the one that users know.
         add(dependent, type(used.isArray() ? used.element() : type), DependencyType.NORMAL);
+    }
+
+    private void onSignature(ObjectAddress dependent, int function, int... types) {
+        Arrays.stream(types).distinct().forEach(type -> onType(dependent, type));
+        if (isUsers(function) || ExtensionMembers.find(function) != null) {
+            add(dependent, procedure(function), DependencyType.NORMAL);
+        }
     }
 
     private void add(Extension extension) {

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 /// The rows of `pg_proc` for user-defined routines.
 final class RoutineRows {
 
+    private static final int INTERNAL = 12;
     private static final int SQL = 14;
     private static final int PLPGSQL = 13_563;
     private static final float COST = 100;
@@ -44,7 +45,10 @@ final class RoutineRows {
                         .text(routine.name())
                         .oid(routine.namespace())
                         .oid(routine.owner())
-                        .oid(routine.language().equals("sql") ? SQL : PLPGSQL)
+                        .oid(
+                                routine.aggregate() != null
+                                        ? INTERNAL
+                                        : routine.language().equals("sql") ? SQL : PLPGSQL)
                         .real(routine.cost().isEmpty() ? COST : Float.parseFloat(routine.cost()))
                         .real(routine.rows().isEmpty() ? rows : Float.parseFloat(routine.rows()))
                         .oid(procedure.variadic())

@@ -112,6 +112,7 @@ public final class SystemCatalog implements SystemTables {
         tables.put("ha.pg_stat_statements", served("ha.pg_stat_statements"));
         tables.put("ha.stat_statements", served("ha.stat_statements"));
         seeds(tables);
+        OperatorRows.addTo(tables);
         return tables;
     }
 

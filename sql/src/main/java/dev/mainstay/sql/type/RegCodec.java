@@ -23,6 +23,8 @@ final class RegCodec extends UnsignedCodec {
     @Override
     public String format(Object value, Formats formats) {
         long oid = (long) value;
-        return oid == 0 ? "-" : formats.names().name(type, oid);
+        return oid == 0
+                ? (type == Oids.REGOPER || type == Oids.REGOPERATOR ? "0" : "-")
+                : formats.names().name(type, oid);
     }
 }

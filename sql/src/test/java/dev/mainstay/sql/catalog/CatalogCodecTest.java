@@ -44,7 +44,8 @@ class CatalogCodecTest {
                     Map.of("work_mem", "1MB"),
                     "begin b := a + b; end",
                     false,
-                    List.of(new Relation.Reference(0, 1247, 16385, 0)));
+                    List.of(new Relation.Reference(0, 1247, 16385, 0)),
+                    null);
 
     @Test
     void everyObject_comesBackAsItWasStored() {

@@ -25,7 +25,9 @@ public final class CatalogPrefix {
     public static final byte TYPE = 't';
     public static final byte ROLE = 'u';
     public static final byte SUBSCRIPTION = 'v';
+    public static final byte CAST = 'w';
     public static final byte EXTENSION = 'x';
+    public static final byte OPERATOR = 'y';
 
     /// The oid of a database follows, and then the letter of one of that database's own objects.
     public static final byte IN_DATABASE = 'z';

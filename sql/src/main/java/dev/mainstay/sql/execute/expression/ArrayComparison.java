@@ -5,7 +5,7 @@ import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.execute.store.KeyTable;
 import dev.mainstay.sql.function.BuiltInOperators;
-import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.PgArray;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ final class ArrayComparison implements Evaluator {
         scalar = compiler.compile(call.scalar());
         array = compiler.compile(call.array());
         isAll = call.isAll();
-        isStrict = BuiltInProcedures.get(call.function()).isStrict();
+        isStrict = ProcedureCatalog.get(compiler.execution.catalog(), call.function()).isStrict();
         equality = isStrict ? equality(call) : null;
         var operator = BuiltInOperators.get(call.operator());
         var arrayType = compiler.baseType(call.array().type());

@@ -4,12 +4,11 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
-import dev.mainstay.sql.function.BuiltInOperators;
-import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.CollatedFunctions;
 import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.function.Fn;
+import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.Volatility;
@@ -49,7 +48,7 @@ final class CallEvaluators {
     static Evaluator operator(Expr.OperatorCall call, ExpressionCompiler compiler) {
         var arguments = compiler.compile(call.arguments());
         var types = types(call.arguments(), compiler);
-        var procedure = BuiltInProcedures.get(call.function());
+        var procedure = ProcedureCatalog.get(compiler.execution.catalog(), call.function());
         int type = call.kind() == OperatorForm.PLAIN ? call.type() : Oids.BOOL;
         var site =
                 Evaluators.withCollation(
@@ -64,7 +63,9 @@ final class CallEvaluators {
     /// Compiles a call of a comparison operator on two evaluators.
     static Evaluator binary(
             int operator, PgType left, PgType right, Evaluator[] both, ExpressionCompiler in) {
-        var function = BuiltInProcedures.get(BuiltInOperators.get(operator).function());
+        var catalog = in.execution.catalog();
+        var function =
+                ProcedureCatalog.get(catalog, OperatorCatalog.get(catalog, operator).function());
         return call(function, site(operator, List.of(left, right), Oids.BOOL, in), both, in);
     }
 

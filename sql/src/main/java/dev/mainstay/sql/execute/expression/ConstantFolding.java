@@ -104,8 +104,10 @@ public final class ConstantFolding {
                     !call.returnsSet()
                             && isImmutable(
                                     ProcedureCatalog.get(execution.catalog(), call.function()));
-            case Expr.OperatorCall call -> isImmutable(BuiltInProcedures.get(call.function()));
-            case Expr.ScalarArrayCall call -> isImmutable(BuiltInProcedures.get(call.function()));
+            case Expr.OperatorCall call ->
+                    isImmutable(ProcedureCatalog.get(execution.catalog(), call.function()));
+            case Expr.ScalarArrayCall call ->
+                    isImmutable(ProcedureCatalog.get(execution.catalog(), call.function()));
             case Expr.CoerceViaText text ->
                     BuiltInProcedures.isTextFixed(execution.type(text.argument().type()), "out")
                             && BuiltInProcedures.isTextFixed(execution.type(text.type()), "in");

@@ -38,13 +38,21 @@ final class AggregateStep {
     private final boolean isTracked;
 
     AggregateStep(Expr.AggregateCall call, Execution execution) {
+        this(call, false, execution);
+    }
+
+    /// @param isMoving whether rows will leave the state, as in a window frame whose start moves
+    AggregateStep(Expr.AggregateCall call, boolean isMoving, Execution execution) {
         this.execution = execution;
         function = call.function();
         isHypothetical = HypotheticalState.isFor(call.function());
-        aggregate = AggregateLookup.get(call.function(), call.arguments(), execution);
+
         this.call = AggregateLookup.call(call.arguments(), call.type(), execution);
         filter = Evaluators.condition(call.filter(), execution);
-        isStrict = AggregateLookup.isStrict(call.function());
+        var routine = execution.catalog().routine(function);
+        var own = routine == null ? null : new UserAggregate(routine, this.call, isMoving);
+        aggregate = own == null ? AggregateLookup.get(function, call.arguments(), execution) : own;
+        isStrict = own == null ? AggregateLookup.isStrict(function) : own.isStrict();
         isDistinct = call.isDistinct();
         direct = Evaluators.compile(call.direct(), execution);
         arguments = call.arguments().size();
@@ -62,7 +70,7 @@ final class AggregateStep {
                         : List.of();
         order = order(call);
         var result = this.call.resultType();
-        isTracked = result.length() < 0 || !order.isEmpty();
+        isTracked = own != null || result.length() < 0 || !order.isEmpty();
     }
 
     /// Returns the sort keys: ORDER BY and then, with DISTINCT, the arguments, so that duplicates

@@ -32,6 +32,9 @@ final class WindowAggregate implements WindowFunction {
             WindowPartition partition,
             WindowFrame frame,
             Execution execution) {
+        // A volatile argument would remove another value than it added.
+        boolean isVolatile = ExprTree.contains(call, part -> isVolatile(part, execution));
+        UserAggregate.checkWindow(call.function(), execution.catalog());
         step =
                 new AggregateStep(
                         new Expr.AggregateCall(
@@ -46,18 +49,19 @@ final class WindowAggregate implements WindowFunction {
                                 false,
                                 0,
                                 call.location()),
+                        !frame.isFixedAtStart() && !isVolatile,
                         execution);
         this.partition = partition;
         this.frame = frame;
         limit = execution.memory().work();
-        // A volatile argument would remove another value than it added.
-        canRemove = !ExprTree.contains(call, part -> isVolatile(part, execution));
+        canRemove = !isVolatile;
     }
 
     private static boolean isVolatile(Expr expression, Execution execution) {
         return switch (expression) {
-            case Expr.FunctionCall call ->
-                    ProcedureCatalog.get(execution.catalog(), call.function()).volatility()
+            case Expr.FunctionCall _, Expr.OperatorCall _, Expr.ScalarArrayCall _ ->
+                    ProcedureCatalog.get(execution.catalog(), ExprTree.function(expression))
+                                    .volatility()
                             == Volatility.VOLATILE;
             case Expr.SubPlan subPlan -> subPlan.isVolatile();
             case Expr.NextValue _ -> true;

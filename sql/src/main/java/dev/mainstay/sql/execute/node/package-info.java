@@ -12,7 +12,7 @@
 /// - Set operations: [AppendRows], [MergeAppendRows], [SetOpRows], [RecursiveRows], [WorkTable],
 ///   [WorkTableRows].
 /// - Grouping: [AggregateRows], [HashAggregateRows], [HashGroups], [GroupShape], [AggregateStep],
-///   [AggregateLookup], [SortedState], [HypotheticalState].
+///   [UserAggregate], [AggregateLookup], [SortedState], [HypotheticalState].
 /// - Windows: [WindowRows], [WindowPartition], [WindowFrame], [PeerGroup], [RangeOffset],
 ///   [InRangeComparison], [WindowFunction], [WindowAggregate], [RankFunctions],
 ///   [WindowValueFunctions].

@@ -17,5 +17,6 @@ public final class AggregateFunctions {
         NumericStatistics.register(builtins);
         Percentiles.register(builtins);
         Regression.register(builtins);
+        TransitionFunctions.register(builtins);
     }
 }

@@ -3,6 +3,8 @@ package dev.mainstay.sql.function.aggregate;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.number.FloatFunctions;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,53 @@ final class FloatStatistics {
         add(builtins, Result.VARIANCE, 2721, 2722);
         add(builtins, Result.DEVIATION, 2727, 2728);
         builtins.aggregate(2111, _ -> new Sum());
+        for (var source : List.of("float4_accum", "float8_accum")) {
+            builtins.two(
+                    source,
+                    (_, state, value) -> {
+                        var moments = moments(state, Result.AVERAGE);
+                        moments.add(new @Nullable Object[] {value});
+                        return TransitionFunctions.stateOf(
+                                moments.count, moments.sum, moments.squares);
+                    });
+        }
+        builtins.two("float8_combine", (_, a, b) -> combined(a, b));
+        Map.of(
+                        "avg",
+                        Result.AVERAGE,
+                        "var_samp",
+                        Result.SAMPLE_VARIANCE,
+                        "stddev_samp",
+                        Result.SAMPLE_DEVIATION,
+                        "var_pop",
+                        Result.VARIANCE,
+                        "stddev_pop",
+                        Result.DEVIATION)
+                .forEach((name, result) ->
+                        builtins.one(
+                                "float8_" + name, (_, state) -> moments(state, result).result()));
+    }
+
+    /// Reads the array in which a user's aggregate keeps the state.
+    private static Moments moments(@Nullable Object state, Result result) {
+        var numbers = TransitionFunctions.floats(state, 3);
+        var moments = new Moments(result);
+        moments.count = numbers[0];
+        moments.sum = numbers[1];
+        moments.squares = numbers[2];
+        return moments;
+    }
+
+    private static @Nullable Object combined(@Nullable Object first, @Nullable Object second) {
+        var a = TransitionFunctions.floats(first, 3);
+        var b = TransitionFunctions.floats(second, 3);
+        if (a[0] == 0 || b[0] == 0) {
+            return a[0] == 0 ? second : first;
+        }
+        return TransitionFunctions.stateOf(
+                a[0] + b[0],
+                FloatFunctions.add(a[1], b[1]),
+                a[2] + b[2] + TransitionFunctions.correction(a, b, 1, 1));
     }
 
     private static void add(Builtins builtins, Result result, int... oids) {

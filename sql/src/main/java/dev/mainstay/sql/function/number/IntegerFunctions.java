@@ -64,7 +64,7 @@ public final class IntegerFunctions {
                 .two(pair + "div", (_, a, b) -> width.of(quotient(integer(a), integer(b))));
     }
 
-    static long add(long a, long b) {
+    public static long add(long a, long b) {
         long sum = a + b;
         if (((a ^ sum) & (b ^ sum)) < 0) {
             throw IntegerWidth.INT8.outOfRange();

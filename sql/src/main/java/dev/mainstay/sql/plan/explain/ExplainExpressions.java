@@ -1,9 +1,9 @@
 package dev.mainstay.sql.plan.explain;
 
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.function.BuiltInCasts;
+import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.function.BuiltInOperators;
-import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.CastCatalog;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Formats;
@@ -40,7 +40,7 @@ final class ExplainExpressions {
                     "(%s %s %s (%s))"
                             .formatted(
                                     of(e.scalar()),
-                                    BuiltInOperators.get(e.operator()).name(),
+                                    name(e.operator()),
                                     e.isAll() ? "ALL" : "ANY",
                                     of(e.array()));
             case Expr.Bool e ->
@@ -145,7 +145,7 @@ final class ExplainExpressions {
     }
 
     private String operator(Expr.OperatorCall call) {
-        var operator = BuiltInOperators.get(call.operator()).name();
+        var operator = name(call.operator());
         var arguments = call.arguments();
         if (arguments.size() == 1) {
             return "(" + operator + " " + of(arguments.getFirst()) + ")";
@@ -167,11 +167,16 @@ final class ExplainExpressions {
                 + ")";
     }
 
-    private static boolean isCast(Expr.FunctionCall call) {
+    private String name(int operator) {
+        var own = UserOperator.find(catalog, operator);
+        return own == null ? BuiltInOperators.get(operator).name() : own.name();
+    }
+
+    private boolean isCast(Expr.FunctionCall call) {
         if (call.arguments().isEmpty()) {
             return false;
         }
-        var cast = BuiltInCasts.of(call.arguments().getFirst().type(), call.type());
+        var cast = CastCatalog.of(catalog, call.arguments().getFirst().type(), call.type());
         return cast != null && cast.function() == call.function();
     }
 
@@ -179,7 +184,8 @@ final class ExplainExpressions {
         return switch (expression) {
             case Expr.AggregateCall e -> {
                 var text =
-                        new StringBuilder(BuiltInProcedures.get(e.function()).name()).append('(');
+                        new StringBuilder(ProcedureCatalog.get(catalog, e.function()).name())
+                                .append('(');
                 text.append(e.isDistinct() ? "DISTINCT " : "")
                         .append(e.isStar() ? "*" : list(e.arguments(), ", "));
                 if (!e.order().isEmpty()) {
@@ -192,7 +198,7 @@ final class ExplainExpressions {
                 yield text.toString();
             }
             case Expr.WindowCall e ->
-                    BuiltInProcedures.get(e.function()).name()
+                    ProcedureCatalog.get(catalog, e.function()).name()
                             + "("
                             + (e.isStar() ? "*" : list(e.arguments(), ", "))
                             + ") OVER (?)";

@@ -50,6 +50,7 @@ final class BuiltInRoutines {
                 Map.of(),
                 row.text("prosrc"),
                 false,
-                List.of());
+                List.of(),
+                null);
     }
 }

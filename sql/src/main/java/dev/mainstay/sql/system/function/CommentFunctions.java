@@ -2,13 +2,14 @@ package dev.mainstay.sql.system.function;
 
 import static dev.mainstay.sql.system.function.ResultValues.oid;
 
-import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.largeobject.LargeObject;
 import dev.mainstay.sql.largeobject.LargeObjectReader;
 import dev.mainstay.sql.system.BuiltInComments;
 import dev.mainstay.sql.type.Oids;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// `obj_description` and the other functions that read comments.
@@ -34,18 +35,15 @@ final class CommentFunctions {
             CallSite call, @Nullable Object object, @Nullable Object catalogName, int column) {
         int oid = oid(object);
         if (catalogName == null) {
-            for (int catalog :
-                    new int[] {
-                        BuiltInObjects.CLASS_RELATION,
-                        BuiltInObjects.CLASS_TYPE,
-                        BuiltInObjects.CLASS_NAMESPACE
-                    }) {
-                var text = of(call, catalog, oid, column);
-                if (text != null) {
-                    return text;
-                }
-            }
-            return null;
+            var own =
+                    call.env().catalog().mentioning(oid).stream()
+                            .filter(Comment.class::isInstance)
+                            .map(Comment.class::cast);
+            return Stream.concat(own, BuiltInComments.of(oid).stream())
+                    .filter(comment -> comment.column() == column)
+                    .map(Comment::text)
+                    .findFirst()
+                    .orElse(null);
         }
         var found = ResultValues.lookUp(call, Oids.REGCLASS, "pg_catalog." + catalogName);
         return found == null ? null : of(call, oid(found), oid, column);

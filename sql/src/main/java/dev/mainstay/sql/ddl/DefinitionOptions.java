@@ -1,0 +1,101 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.ast.Constant;
+import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ast.TypeName;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The options in parentheses of CREATE AGGREGATE or OPERATOR. Of a repeated option, the last
+/// counts.
+final class DefinitionOptions {
+
+    private final Map<String, DefElem> options = new HashMap<>();
+
+    /// Warns of each option that is not known, as PostgreSQL does.
+    ///
+    /// @param known the names of the options; `a=b` makes `a` another name for `b`
+    DefinitionOptions(DdlStatement ddl, String kind, List<DefElem> written, String known) {
+        var names = new HashMap<String, String>();
+        for (var name : known.split(" ", -1)) {
+            var parts = name.split("=", -1);
+            names.put(parts[0], parts[parts.length - 1]);
+        }
+        for (var option : written) {
+            var name = names.get(option.defname());
+            if (name == null) {
+                ddl.warn(
+                        SqlState.SYNTAX_ERROR,
+                        kind + " attribute \"" + option.defname() + "\" not recognized");
+            } else {
+                options.put(name, option);
+            }
+        }
+    }
+
+    boolean has(String name) {
+        return options.containsKey(name);
+    }
+
+    private DefElem.@Nullable Value value(String name) {
+        var option = options.get(name);
+        if (option != null && option.arg() == null) {
+            throw new SqlException(
+                    SqlState.SYNTAX_ERROR, option.defname() + " requires a parameter");
+        }
+        return option == null ? null : option.arg();
+    }
+
+    @Nullable String text(String name) {
+        var value = value(name);
+        return value == null ? null : value.text();
+    }
+
+    /// Returns the qualified name of a function or operator; empty if the option is missing.
+    List<String> name(String name) {
+        return switch (value(name)) {
+            case null -> List.of();
+            case TypeName type -> type.names();
+            case DefElem.Names names -> names.names();
+            case DefElem.Value other -> List.of(other.text());
+        };
+    }
+
+    /// Returns the type that an option names. The option must be there.
+    TypeName type(String name) {
+        return value(name) instanceof TypeName type
+                ? type
+                : new TypeName(name(name), false, false, List.of(), List.of(), -1);
+    }
+
+    boolean flag(String name) {
+        var option = options.get(name);
+        if (option == null) {
+            return false;
+        }
+        return switch (Objects.requireNonNullElse(option.text(), "on").toLowerCase(Locale.ROOT)) {
+            case "on", "true", "1" -> true;
+            case "off", "false", "0" -> false;
+            default ->
+                    throw new SqlException(
+                            SqlState.SYNTAX_ERROR, name + " requires a Boolean value");
+        };
+    }
+
+    int integer(String name) {
+        var value = value(name);
+        if (value instanceof DefElem.Scalar(Constant.IntegerValue(var number))) {
+            return number;
+        }
+        if (value != null) {
+            throw new SqlException(SqlState.SYNTAX_ERROR, name + " requires an integer value");
+        }
+        return 0;
+    }
+}
