@@ -7,7 +7,7 @@
 /// analyzes a statement.
 ///
 /// **Entry and state:** [Analyzer], [AnalyzerContext], [AnalysisState], [QueryScope],
-/// [ExpressionKind], [DdlExpressionKind], [ParameterTypes], [BoundParameters].
+/// [ExpressionKind], [DdlExpressionKind], [ParameterTypes], [BoundParameters], [CatalogUpdates].
 ///
 /// **Statements:** [StatementAnalyzer], [SelectAnalyzer], [SetOperationAnalyzer], [InsertAnalyzer],
 /// [UpdateAnalyzer], [DeleteAnalyzer], [MergeAnalyzer], [ProcedureCallAnalyzer].

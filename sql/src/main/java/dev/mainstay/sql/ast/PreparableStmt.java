@@ -71,12 +71,11 @@ public sealed interface PreparableStmt extends Statement {
 
         /// Returns `SELECT targets FROM from`, without any other clause.
         public static SelectStmt of(List<ResTarget> targets, List<TableRef> from) {
-            return new SelectStmt(
-                    null,
-                    null,
-                    targets,
-                    from,
-                    null,
+            return of(targets, from, null);
+        }
+
+        public static SelectStmt of(List<ResTarget> targets, List<TableRef> from, @Nullable Expression where) {
+            return new SelectStmt(null, null, targets, from, where,
                     List.of(),
                     false,
                     null,

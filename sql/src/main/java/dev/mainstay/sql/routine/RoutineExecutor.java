@@ -315,6 +315,10 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         if (signature.result() == Oids.TRIGGER) {
             inputs.addAll(TriggerVariables.add(allocator, names, signature));
         }
+        if (signature.result() != routine.returnType() && signature.outputs().isEmpty() && signature.result() != Oids.TRIGGER) {
+            // A function with a polymorphic result has a variable of the actual result type.
+            var _ = allocator.slot(names, "$0", signature.result());
+        }
         var outputs = signature.outputs().stream().map(parameters::get).toList();
         for (int i = 0; i < parameters.size(); i++) {
             if (routine.parameters().get(i).isInput()) {

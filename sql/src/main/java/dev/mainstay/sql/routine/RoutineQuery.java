@@ -1,5 +1,7 @@
 package dev.mainstay.sql.routine;
 
+import java.util.Arrays;
+
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -67,9 +69,11 @@ sealed interface RoutineQuery {
 
         private final RoutineExpression text;
         private final List<RoutineExpression> arguments;
-        private String last = "";
+        private final @Nullable VariableScope tables;
+private String last = "";
 
-        Dynamic(RoutineExpression text, List<RoutineExpression> arguments) {
+Dynamic(VariableScope names, RoutineExpression text, List<RoutineExpression> arguments) {
+this.tables = names.transitionTables(arguments.size());
             this.text = text;
             this.arguments = arguments;
         }
@@ -90,7 +94,13 @@ sealed interface RoutineQuery {
                 values[i] = arguments.get(i).value(frame);
                 types.add(arguments.get(i).type());
             }
-            return new Bindings(types, null, values);
+            if (tables == null) {
+                return new Bindings(types, null, values);
+            }
+            // Dynamic SQL sees no variables but the transition tables, which follow its arguments.
+            @Nullable Object[] all = Arrays.copyOf(values, values.length + frame.values.length);
+            System.arraycopy(frame.values, 0, all, values.length, frame.values.length);
+            return new Bindings(types, new RecordShapes(tables, all, false), all);
         }
 
         @Override

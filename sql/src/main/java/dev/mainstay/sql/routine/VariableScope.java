@@ -1,5 +1,7 @@
 package dev.mainstay.sql.routine;
 
+import dev.mainstay.sql.analyze.VariableResolver;
+
 import dev.mainstay.sql.analyze.VariableResolver.Variable;
 import dev.mainstay.sql.ast.BlockStep.VariableConflict;
 import java.util.HashMap;
@@ -65,6 +67,21 @@ final class VariableScope {
 
     void add(String name, VariableSlot slot) {
         slots.put(name, slot);
+    }
+
+    /// Returns a scope with only the trigger's transition tables, whose numbers are raised by
+    /// `offset`; or null if there are none.
+    @Nullable VariableScope transitionTables(int offset) {
+        if (outer != null) {
+            return outer.transitionTables(offset);
+        }
+        var tables = new VariableScope(null, null);
+        slots.forEach((name, slot) -> {
+            if (name.startsWith(VariableResolver.TABLE)) {
+                tables.add(name, new VariableSlot(offset + slot.number(), name, slot.type()));
+            }
+        });
+        return tables.slots.isEmpty() ? null : tables;
     }
 
     boolean has(String name) {

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.analyze.CatalogUpdates;
+
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.PreparableStmt.CallStmt;
@@ -50,6 +52,7 @@ final class StatementCompiler {
             }
         }
         var filling = TableFromQuery.query(source.statement());
+        filling = filling == null ? CatalogUpdates.query(source.statement()) : filling;
         if (filling != null) {
             // The query is planned here only to infer the types of its parameters.
             boolean infers =
@@ -80,7 +83,7 @@ final class StatementCompiler {
     private static @Nullable Statement planned(Statement statement) {
         return switch (statement) {
             case SelectStmt select when select.into() != null -> null;
-            case PreparableStmt preparable -> preparable;
+            case PreparableStmt preparable -> CatalogUpdates.query(preparable) == null ? preparable : null;
             case ExplainStmt explain when TableFromQuery.query(explain.query()) != null ->
                     ExplainCommand.isRun(explain) ? null : TableFromQuery.query(explain.query());
             case ExplainStmt explain -> planned(explain.query());

@@ -236,7 +236,8 @@ final class StatementDispatcher {
             }
             context.env.forgetCatalog();
         }
-        return RunningStatement.done(rows < 0 ? tag : "SELECT " + rows);
+        var counted = statement instanceof PreparableStmt.UpdateStmt ? "UPDATE " : "SELECT ";
+        return RunningStatement.done(rows < 0 ? tag : counted + rows);
     }
 
     private void checkMayDefine(Statement statement, String tag) {

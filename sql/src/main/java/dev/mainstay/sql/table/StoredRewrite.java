@@ -267,6 +267,17 @@ public final class StoredRewrite implements TableRewrite {
         }
     }
 
+    @Override
+    public List<@Nullable Object[]> select(Context context, Query query) {
+        var found = new ArrayList<@Nullable Object[]>();
+        try (var execution = execution(context); var rows = queries.run(query, execution)) {
+            for (var row = rows.next(); row != null; row = rows.next()) {
+                found.add(row.clone());
+            }
+        }
+        return found;
+    }
+
     private void checkParents(Relation table, Relation.Constraint constraint, Execution execution) {
         var layout = tables.layout(table, execution);
         var parents = new ParentCheck(execution, tables.foreignKeys(execution), false);

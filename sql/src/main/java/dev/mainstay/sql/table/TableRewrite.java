@@ -38,6 +38,9 @@ public interface TableRewrite {
     /// Returns whether a condition is false for a row. It reads the row as range table entry 1.
     boolean isFalseForAnyRow(Context context, Relation table, Expr condition);
 
+    /// Returns the rows of a small query.
+    List<@Nullable Object[]> select(Context context, Query query);
+
     /// Evaluates an expression that refers to no column.
     @Nullable Object evaluate(Context context, Expr expression);
 
