@@ -74,8 +74,14 @@ public sealed interface PreparableStmt extends Statement {
             return of(targets, from, null);
         }
 
-        public static SelectStmt of(List<ResTarget> targets, List<TableRef> from, @Nullable Expression where) {
-            return new SelectStmt(null, null, targets, from, where,
+        public static SelectStmt of(
+                List<ResTarget> targets, List<TableRef> from, @Nullable Expression where) {
+            return new SelectStmt(
+                    null,
+                    null,
+                    targets,
+                    from,
+                    where,
                     List.of(),
                     false,
                     null,

@@ -1,8 +1,7 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.ast.PreparableStmt;
-
 import dev.mainstay.sql.analyze.BoundParameters;
+import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.catalog.CatalogChangedException;
@@ -27,10 +26,12 @@ public final class DdlExecutor {
                 context,
                 ddl ->
                         switch (statement) {
- case TableStmt.CreateTableAsStmt create -> new ViewDdl(ddl).create(create, parameters);
- case PreparableStmt.UpdateStmt update -> new CatalogUpdateDdl(ddl).run(update, parameters);
- default -> new DdlDispatcher(ddl).run(statement);
- });
+                            case TableStmt.CreateTableAsStmt create ->
+                                    new ViewDdl(ddl).create(create, parameters);
+                            case PreparableStmt.UpdateStmt update ->
+                                    new CatalogUpdateDdl(ddl).run(update, parameters);
+                            default -> new DdlDispatcher(ddl).run(statement);
+                        });
     }
 
     /// Runs the ON COMMIT actions of temporary tables. Call it before the commit.

@@ -23,8 +23,8 @@
 /// - Routines and triggers: [CreateRoutine], [AlterRoutine], [RoutineNames], [RoutineOptions],
 ///   [RoutineSignatures], [StandardBody], [TriggerDdl], [PolicyDdl], [TransitionTables].
 /// - Other objects: [ViewDdl], [SequenceDdl], [SequenceOptions], [TypeDdl], [DomainDdl],
-///   [DomainValidation], [SchemaDdl], [ExtensionDdl], [CommentDdl], [AlterSystem], [CatalogUpdateDdl],
-///   [StoredSettings].
+///   [DomainValidation], [SchemaDdl], [ExtensionDdl], [CommentDdl], [AlterSystem],
+///   [CatalogUpdateDdl], [StoredSettings].
 /// - Subscriptions: [SubscriptionDdl], [SubscriptionOptions], [SubscriptionDraft].
 /// - Publications: [PublicationDdl], [PublicationMemberDdl], [RowFilterAnalysis],
 ///   [ReplicaIdentityDdl].

@@ -2,7 +2,10 @@ package dev.mainstay.sql.parse;
 
 import static dev.mainstay.sql.parse.Token.*;
 
+import dev.mainstay.sql.ast.ObjectStmt;
+import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.Statement.UnsupportedStmt;
+import java.util.List;
 import java.util.Locale;
 
 /// Recognizes unsupported statements by their first keywords, and skips to their end.
@@ -22,12 +25,18 @@ final class UnsupportedParser {
     private UnsupportedParser() {}
 
     /// Parses a statement, starting at the object kind after `verb`.
-    static UnsupportedStmt read(Tokens t, String verb) {
-        if (t.accept(OR)) {
+    static Statement read(Tokens t, String verb) {
+        boolean isReplacing = t.accept(OR);
+        if (isReplacing) {
             t.expect(REPLACE);
         }
         while (t.is(TRUSTED) || t.is(PROCEDURAL)) {
             t.skip();
+        }
+        if (verb.equals("CREATE") && t.value().equals("language") && t.value(1).equals("plpgsql")) {
+            // Old dumps and installers create PL/pgSQL this way, which means its extension.
+            t.skip(2);
+            return new ObjectStmt.CreateExtensionStmt("plpgsql", isReplacing, List.of());
         }
         var kind = t.value();
         if (!isKind(kind)) {

@@ -108,7 +108,8 @@ final class CursorTranslator {
         }
         if (dynamic != null) {
             var computed =
-                    new RoutineQuery.Dynamic(names, 
+                    new RoutineQuery.Dynamic(
+                            names,
                             allocator.expression(dynamic.text(), names, Oids.TEXT),
                             dynamic.arguments().stream()
                                     .map(text -> allocator.expression(text, names))

@@ -148,7 +148,8 @@ final class PlpgsqlTranslator {
     }
 
     private RoutineQuery query(BlockStep.Dynamic dynamic, VariableScope names) {
-        return new RoutineQuery.Dynamic(names, 
+        return new RoutineQuery.Dynamic(
+                names,
                 allocator.expression(dynamic.text(), names, Oids.TEXT),
                 dynamic.arguments().stream()
                         .map(text -> allocator.expression(text, names))

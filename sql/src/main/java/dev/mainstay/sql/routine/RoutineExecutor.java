@@ -315,7 +315,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         if (signature.result() == Oids.TRIGGER) {
             inputs.addAll(TriggerVariables.add(allocator, names, signature));
         }
-        if (signature.result() != routine.returnType() && signature.outputs().isEmpty() && signature.result() != Oids.TRIGGER) {
+        if (Signature.isPolymorphic(routine.returnType()) && signature.outputs().isEmpty()) {
             // A function with a polymorphic result has a variable of the actual result type.
             var _ = allocator.slot(names, "$0", signature.result());
         }

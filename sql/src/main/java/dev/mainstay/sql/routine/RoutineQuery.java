@@ -1,7 +1,5 @@
 package dev.mainstay.sql.routine;
 
-import java.util.Arrays;
-
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -9,6 +7,7 @@ import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.routine.RoutineHost.Bindings;
 import dev.mainstay.sql.routine.RoutineHost.StatementResult;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -70,10 +69,10 @@ sealed interface RoutineQuery {
         private final RoutineExpression text;
         private final List<RoutineExpression> arguments;
         private final @Nullable VariableScope tables;
-private String last = "";
+        private String last = "";
 
-Dynamic(VariableScope names, RoutineExpression text, List<RoutineExpression> arguments) {
-this.tables = names.transitionTables(arguments.size());
+        Dynamic(VariableScope names, RoutineExpression text, List<RoutineExpression> arguments) {
+            this.tables = names.transitionTables(arguments.size());
             this.text = text;
             this.arguments = arguments;
         }

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.analyze.VariableResolver;
-
 import dev.mainstay.sql.analyze.VariableResolver.Variable;
 import dev.mainstay.sql.ast.BlockStep.VariableConflict;
 import java.util.HashMap;

@@ -39,6 +39,9 @@ public interface TableActivity {
     /// @param nanos when the plan was made, by `System.nanoTime`
     boolean hasGrownSince(int relation, long nanos);
 
+    /// Sets the counters of a table or an index to zero.
+    void reset(int relation);
+
     void note(int relation, Event event);
 
     long times(int relation, Event event);

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.analyze.CatalogUpdates;
-
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.PreparableStmt.CallStmt;
@@ -83,7 +82,8 @@ final class StatementCompiler {
     private static @Nullable Statement planned(Statement statement) {
         return switch (statement) {
             case SelectStmt select when select.into() != null -> null;
-            case PreparableStmt preparable -> CatalogUpdates.query(preparable) == null ? preparable : null;
+            case PreparableStmt preparable ->
+                    CatalogUpdates.query(preparable) == null ? preparable : null;
             case ExplainStmt explain when TableFromQuery.query(explain.query()) != null ->
                     ExplainCommand.isRun(explain) ? null : TableFromQuery.query(explain.query());
             case ExplainStmt explain -> planned(explain.query());

@@ -270,7 +270,8 @@ public final class StoredRewrite implements TableRewrite {
     @Override
     public List<@Nullable Object[]> select(Context context, Query query) {
         var found = new ArrayList<@Nullable Object[]>();
-        try (var execution = execution(context); var rows = queries.run(query, execution)) {
+        try (var execution = execution(context);
+                var rows = queries.run(query, execution)) {
             for (var row = rows.next(); row != null; row = rows.next()) {
                 found.add(row.clone());
             }

@@ -128,6 +128,11 @@ final class TableCounts implements TableActivity {
                                 now));
     }
 
+    @Override
+    public void reset(int relation) {
+        known.remove(relation);
+    }
+
     private @Nullable Mark mark(int relation, Event event) {
         var counts = known.get(relation);
         return counts == null ? null : counts.marks.get(event);

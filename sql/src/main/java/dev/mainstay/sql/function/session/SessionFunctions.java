@@ -33,6 +33,7 @@ public final class SessionFunctions {
                 .zero("pg_is_in_recovery", call -> backend(call).isInRecovery())
                 .zero("pg_client_encoding", call -> call.env().setting("client_encoding"))
                 .zero("getdatabaseencoding", _ -> "UTF8")
+                .zero("pg_jit_available", _ -> false)
                 .zero("pg_export_snapshot", call -> call.env().session().backend().exportSnapshot())
                 .zero("pg_current_xact_id", SessionFunctions::transactionId)
                 .zero(

@@ -4,6 +4,8 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
@@ -55,6 +57,14 @@ final class StatisticsFunctions {
                 .rows("pg_stat_get_activity", StatisticsFunctions::activity)
                 .zero("pg_stat_clear_snapshot", _ -> "")
                 .zero("pg_stat_force_next_flush", _ -> "")
+                .zero("pg_stat_reset", call -> reset(call, "pg_stat_reset", 0))
+                .one(
+                        "pg_stat_reset_single_table_counters",
+                        (call, oid) ->
+                                reset(
+                                        call,
+                                        "pg_stat_reset_single_table_counters",
+                                        ((Number) Objects.requireNonNull(oid)).intValue()))
                 .one("pg_blocking_pids", StatisticsFunctions::blockers);
         registerOfTables(builtins);
         registerOfAutovacuum(builtins);
@@ -256,5 +266,23 @@ final class StatisticsFunctions {
         @Nullable Object[] found =
                 call.env().session().backends().blockers(id).toArray(new @Nullable Object[0]);
         return PgArray.of(Types.get(Oids.INT4), found);
+    }
+
+    /// Resets this node's counters of one relation or, with 0, of the current database.
+    private static Object reset(CallSite call, String function, int relation) {
+        if (!call.env().session().backend().isSuperuser()) {
+            throw new SqlException(
+                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function " + function);
+        }
+        var activity = call.env().engine().activity();
+        if (relation != 0) {
+            activity.reset(relation);
+            return "";
+        }
+        for (var table : call.env().catalog().relations()) {
+            activity.reset(table.oid());
+            table.indexes().forEach(index -> activity.reset(index.oid()));
+        }
+        return "";
     }
 }
