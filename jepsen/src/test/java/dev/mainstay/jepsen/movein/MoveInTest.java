@@ -117,7 +117,7 @@ class MoveInTest {
                         CREATE VIEW of_parts AS TABLE parts;
                         CREATE TABLE docs (id int PRIMARY KEY, tags text[], shapes polygon[],
                             body text CHECK (xml_is_well_formed(body)));
-                        CREATE INDEX by_tag ON docs USING gin (tags);
+                        CREATE INDEX by_tag ON docs USING gist (point(id, id));
                         CREATE TABLE keyless AS SELECT 1 AS n; DELETE FROM keyless;
                         CREATE UNLOGGED TABLE cache AS SELECT 1 AS n;
                         SELECT lo_create(0), pg_stat_force_next_flush()

@@ -6,6 +6,7 @@ import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
@@ -45,6 +46,11 @@ public final class Analyzer {
             parameterTypes = analysis.parameters.finish();
             return collated(query);
         });
+    }
+
+    /// Resolves a binary operator for two values of one type.
+    public BuiltInOperators.Operator operator(List<String> name, int type) {
+        return new OperatorLookup(analysis).binary(name, type, type, -1);
     }
 
     /// Analyzes the stored definition of a view.

@@ -50,6 +50,13 @@ final class OnConflictAnalyzer {
                         new TableRef.Alias("excluded", List.of()),
                         false);
         var arbiters = arbiters(scope, table, infer);
+        if (table.relation().indexes().stream()
+                .anyMatch(
+                        index -> index.isExclusion() && arbiters.indexes().contains(index.oid()))) {
+            throw new SqlException(
+                    SqlState.WRONG_OBJECT_TYPE,
+                    "ON CONFLICT DO UPDATE not supported with exclusion constraints");
+        }
         scope.namespace.add(shown(scope, table, excluded).visible(true, false));
         var targets = UpdateAnalyzer.assignments(scope, table, conflict.targetList());
         checkWritable(table.relation(), targets);
@@ -100,8 +107,11 @@ final class OnConflictAnalyzer {
             for (var constraint : relation.constraints()) {
                 if (constraint.name().equals(name)
                         && (constraint.kind() == ConstraintKind.PRIMARY_KEY
-                                || constraint.kind() == ConstraintKind.UNIQUE)) {
-                    scope.query.arbiterColumns.addAll(constraint.columns());
+                                || constraint.kind() == ConstraintKind.UNIQUE
+                                || constraint.kind() == ConstraintKind.EXCLUSION)) {
+                    constraint.columns().stream()
+                            .filter(column -> column > 0)
+                            .forEach(scope.query.arbiterColumns::add);
                     return new Candidates(List.of(constraint.index()), null);
                 }
             }

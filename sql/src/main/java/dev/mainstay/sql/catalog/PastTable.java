@@ -136,7 +136,9 @@ public record PastTable(Relation descriptor, CatalogView catalog) {
                 true,
                 i.method(),
                 i.options(),
-                i.isDeferrable());
+                i.isDeferrable(),
+                i.classOptions(),
+                i.exclusionOperators());
     }
 
     /// Other objects in an index's SQL may mean something else today.

@@ -214,6 +214,9 @@ public record Relation(
     /// @param isDeferrable whether rows may share a key until it is checked. Each row then has its
     ///   own entry, and a primary index holds no rows. False for the deferrable keys of old tables,
     ///   which are checked at once
+    /// @param classOptions the options of each part's operator class; empty if no part has any
+    /// @param exclusionOperators the operator of each part if the index enforces an exclusion
+    ///   constraint, else empty
     public record Index(
             int oid,
             String name,
@@ -228,7 +231,54 @@ public record Relation(
             boolean isValid,
             String method,
             Map<String, String> options,
-            boolean isDeferrable) {
+            boolean isDeferrable,
+            List<Map<String, String>> classOptions,
+            List<Integer> exclusionOperators) {
+
+        /// Creates an index without options of operator classes, and of no exclusion constraint.
+        public Index(
+                int oid,
+                String name,
+                int storage,
+                List<Part> parts,
+                List<Integer> included,
+                boolean isUnique,
+                boolean isPrimary,
+                boolean areNullsDistinct,
+                @Nullable String predicate,
+                boolean isReady,
+                boolean isValid,
+                String method,
+                Map<String, String> options,
+                boolean isDeferrable) {
+            this(
+                    oid,
+                    name,
+                    storage,
+                    parts,
+                    included,
+                    isUnique,
+                    isPrimary,
+                    areNullsDistinct,
+                    predicate,
+                    isReady,
+                    isValid,
+                    method,
+                    options,
+                    isDeferrable,
+                    List.of(),
+                    List.of());
+        }
+
+        /// Returns whether the index has one entry for each row, in the order of its columns. Every
+        /// other method has an entry for each token of a row.
+        public boolean isBtree() {
+            return method.equals("btree");
+        }
+
+        public boolean isExclusion() {
+            return !exclusionOperators.isEmpty();
+        }
 
         /// Returns the same index under a storage number, marked invalid so that no query uses it.
         Index unusable(int number) {
@@ -246,7 +296,9 @@ public record Relation(
                     false,
                     method,
                     options,
-                    isDeferrable);
+                    isDeferrable,
+                    classOptions,
+                    exclusionOperators);
         }
 
         /// Returns whether the table's rows are stored under this index's keys.

@@ -215,7 +215,11 @@ final class RelationCodec {
                 .flag(index.isValid())
                 .text(index.method())
                 .texts(index.options())
-                .flag(index.isDeferrable());
+                .flag(index.isDeferrable())
+                .uses(Feature.INDEX_METHODS, !index.isBtree())
+                .since(Feature.INDEX_METHODS)
+                .list(index.classOptions(), CatalogFieldWriter::texts)
+                .numbers(index.exclusionOperators());
     }
 
     private static Index index(CatalogFieldReader from) {
@@ -233,7 +237,9 @@ final class RelationCodec {
                 from.flag(),
                 from.text(),
                 from.texts(),
-                from.flag());
+                from.flag(),
+                from.list(CatalogFieldReader::texts),
+                from.numbers());
     }
 
     private static boolean isTextSearchKey(int type) {

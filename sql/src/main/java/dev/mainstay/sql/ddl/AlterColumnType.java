@@ -16,12 +16,15 @@ import dev.mainstay.sql.deparse.ObjectDescriptions;
 import dev.mainstay.sql.deparse.SqlQuoting;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// ALTER COLUMN … TYPE: changes the column, its default, the indexes and checks over it, and its
@@ -236,21 +239,20 @@ final class AlterColumnType {
                 || index.parts().stream().anyMatch(part -> part.column() == column);
     }
 
-    /// Returns a key's operator class for the new type. An explicit class, such as
-    /// `text_pattern_ops`, stays and must accept that type.
     private int operatorClass(Part part, int type) {
-        if (type == part.type()) {
-            return part.operatorClass();
-        }
-        return part.operatorClass() == OperatorClasses.of(part.type(), ddl.view())
-                ? OperatorClasses.of(type, ddl.view())
-                : OperatorClasses.checked(part.operatorClass(), type, ddl.view());
+        return type == part.type()
+                ? part.operatorClass()
+                : OperatorClasses.retyped(part, type, ddl.view());
     }
 
     private Part retyped(Part part, @Nullable String expression, int type, int collation) {
         int operatorClass = operatorClass(part, type);
         var collator = IndexCollations.collator(type, collation, operatorClass, ddl.view());
         table.needsRewrite |= !collator.equals(part.collator());
+        // Another class may have other tokens for the same values.
+        table.needsRewrite |=
+                operatorClass != part.operatorClass()
+                        && OperatorClass.of(operatorClass).method() != IndexMethod.BTREE;
         return new Part(
                 part.column(),
                 expression,
@@ -261,6 +263,17 @@ final class AlterColumnType {
                 collation,
                 part.keyVersion(),
                 collator);
+    }
+
+    private Part retyped(Part part, StoredSqlWriter.Stored key, Relation relation) {
+        var expression = Objects.requireNonNull(part.expression());
+        int type = key.expression().type();
+        var analyzer = new Analyzer(ddl.analyzer());
+        var old = analyzer.readForDeparse(expression, table.before, DdlExpressionKind.INDEX, 0, -1);
+        int derived = analyzer.collationOf(key.expression(), relation);
+        boolean isOwn = part.collation() != analyzer.collationOf(old, table.before);
+        boolean isCollatable = CollationCatalog.of(ddl.view()).ofType(type) != 0;
+        return retyped(part, key.text(), type, isOwn && isCollatable ? part.collation() : derived);
     }
 
     private Index withNewType(Index index, int column, Relation relation) {
@@ -286,20 +299,7 @@ final class AlterColumnType {
                                 .retyped(expression, relation, DdlExpressionKind.INDEX);
                 CreateIndex.requireImmutable(key, "index expression");
                 references.addAll(key.references(index.oid(), relation.oid()));
-                int type = key.expression().type();
-                var analyzer = new Analyzer(ddl.analyzer());
-                var old =
-                        analyzer.readForDeparse(
-                                expression, table.before, DdlExpressionKind.INDEX, 0, -1);
-                int derived = analyzer.collationOf(key.expression(), relation);
-                boolean isOwn = part.collation() != analyzer.collationOf(old, table.before);
-                boolean isCollatable = CollationCatalog.of(ddl.view()).ofType(type) != 0;
-                parts.add(
-                        retyped(
-                                part,
-                                key.text(),
-                                type,
-                                isOwn && isCollatable ? part.collation() : derived));
+                parts.add(retyped(part, key, relation));
             } else {
                 parts.add(part);
             }
@@ -325,6 +325,7 @@ final class AlterColumnType {
         var changed = new IndexDraft(index);
         changed.parts = parts;
         changed.predicate = predicate;
+        changed.exclusionOperators = ExclusionDdl.retyped(index, parts, ddl);
         return changed.build();
     }
 }

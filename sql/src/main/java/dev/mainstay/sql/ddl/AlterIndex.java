@@ -3,6 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.IndexMethod;
 import java.util.List;
 
 /// ALTER INDEX. [RenameDdl] handles RENAME.
@@ -23,7 +24,9 @@ final class AlterIndex {
         for (var action : actions) {
             switch (action) {
                 case AlterTableCmd.RelOptions(var given, var isReset) ->
-                        options = StorageParameters.INDEX.change(options, given, isReset);
+                        options =
+                                StorageParameters.ofIndex(IndexMethod.of(index.method()))
+                                        .change(options, given, isReset);
                 case AlterTableCmd.SetStatistics _, AlterTableCmd.SetTableSpace _ -> {}
                 case AlterTableCmd.ChangeOwner _ ->
                         throw new SqlException(

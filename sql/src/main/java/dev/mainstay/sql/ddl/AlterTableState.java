@@ -212,7 +212,7 @@ final class AlterTableState {
                         new ForeignKeyDdl(ddl, naming)
                                 .add(draft, constraint, key == null ? List.of() : key.fkAttrs()));
             }
-            case EXCLUSION -> throw SqlException.unsupported("EXCLUDE");
+            case EXCLUSION -> newIndexes.add(new ExclusionDdl(ddl, naming).add(draft, constraint));
             default -> throw new IllegalArgumentException(constraint.contype().toString());
         }
     }

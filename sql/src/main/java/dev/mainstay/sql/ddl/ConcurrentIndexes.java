@@ -126,6 +126,18 @@ public final class ConcurrentIndexes {
                             .formatted(schema.name(), index.name()));
             return 0;
         }
+        if (index.isExclusion()) {
+            if (isNamed) {
+                throw refusal(
+                        "concurrent index creation for exclusion constraints is not supported");
+            }
+            var schema = Objects.requireNonNull(ddl.view().namespace(table.namespace()));
+            ddl.warn(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "cannot reindex exclusion constraint index \"%s.%s\" concurrently, skipping"
+                            .formatted(schema.name(), index.name()));
+            return 0;
+        }
         // A primary key holds the rows themselves, and a deferrable key is checked by its
         // constraint, so neither can have a copy.
         if (table.session() != 0 || index.isPrimary() || index.isDeferrable()) {

@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
+import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.SortBy;
 import dev.mainstay.sql.ast.TableElement.IndexElem;
@@ -12,6 +13,7 @@ import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -19,10 +21,13 @@ import dev.mainstay.sql.system.IndexColumns;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// CREATE INDEX. With CONCURRENTLY, [ConcurrentIndexes] builds the index that this class defines.
 final class CreateIndex {
+
+    private static final int COLUMNS_MAX = 32;
 
     private final DdlStatement ddl;
 
@@ -62,8 +67,21 @@ final class CreateIndex {
             return null;
         }
         var draft = new RelationDraft(table);
-        var index = define(statement, draft);
-        index.method = method;
+        if (statement.unique() && method != IndexMethod.BTREE) {
+            throw unsupported(method, "unique indexes");
+        }
+        var included =
+                statement.indexIncludingParams().stream().map(CreateIndex::includedName).toList();
+        var index =
+                define(
+                        draft,
+                        method,
+                        statement.indexParams(),
+                        included,
+                        statement.whereClause(),
+                        statement.options());
+        index.isUnique = statement.unique();
+        index.areNullsDistinct = !statement.nullsNotDistinct();
         index.isReady = !isDeferred;
         index.isValid = !isDeferred;
         index.name = given == null ? name(index.build(), table) : given;
@@ -78,17 +96,40 @@ final class CreateIndex {
         return null;
     }
 
-    private IndexDraft define(IndexStmt statement, RelationDraft table) {
+    /// Returns a new index without a name, and adds the references of its SQL to the table.
+    IndexDraft define(
+            RelationDraft table,
+            IndexMethod method,
+            List<IndexElem> elements,
+            List<String> included,
+            @Nullable Expression where,
+            List<DefElem> options) {
+        if (!included.isEmpty() && !method.canInclude()) {
+            throw unsupported(method, "included columns");
+        }
+        if (elements.size() > 1 && !method.canHaveSeveralColumns()) {
+            throw unsupported(method, "multicolumn indexes");
+        }
+        if (elements.size() + included.size() > COLUMNS_MAX) {
+            throw new SqlException(
+                    SqlState.TOO_MANY_COLUMNS,
+                    "cannot use more than " + COLUMNS_MAX + " columns in an index");
+        }
         var index = new IndexDraft(ddl.newOid());
         var references = new ArrayList<Reference>();
         var parts = new ArrayList<Part>();
-        for (var element : statement.indexParams()) {
-            parts.add(part(table, element, index.oid, references));
+        var classOptions = new ArrayList<Map<String, String>>();
+        for (var element : elements) {
+            parts.add(part(table, method, element, index.oid, references));
+            classOptions.add(
+                    OperatorClasses.options(
+                            parts.getLast().operatorClass(), element.opclassopts()));
         }
+        index.method = method.label();
+        index.classOptions =
+                classOptions.stream().allMatch(Map::isEmpty) ? List.of() : classOptions;
         index.parts = parts;
-        index.included =
-                statement.indexIncludingParams().stream().map(e -> included(table, e)).toList();
-        var where = statement.whereClause();
+        index.included = included.stream().map(name -> column(table, name).number()).toList();
         if (where != null) {
             var condition =
                     new StoredSqlWriter(ddl)
@@ -97,9 +138,7 @@ final class CreateIndex {
             index.predicate = condition.text();
             references.addAll(condition.references(index.oid, table.oid));
         }
-        index.isUnique = statement.unique();
-        index.areNullsDistinct = !statement.nullsNotDistinct();
-        index.options = StorageParameters.INDEX.read(statement.options());
+        index.options = StorageParameters.ofIndex(method).read(options);
         table.references.addAll(references);
         return index;
     }
@@ -114,27 +153,42 @@ final class CreateIndex {
                         false);
     }
 
-    private static String method(String name) {
-        return switch (name) {
-            case "btree", "hash" -> "btree";
-            case "gin", "gist", "spgist", "brin" ->
-                    throw SqlException.unsupported("access method \"" + name + "\"");
-            default ->
-                    throw new SqlException(
-                            SqlState.UNDEFINED_OBJECT,
-                            "access method \"" + name + "\" does not exist");
-        };
+    static IndexMethod method(String name) {
+        var method = IndexMethod.find(name);
+        if (method == null) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_OBJECT, "access method \"" + name + "\" does not exist");
+        }
+        return method;
     }
 
-    private int operatorClass(IndexElem element, int type) {
+    static SqlException unsupported(IndexMethod method, String what) {
+        return new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "access method \"%s\" does not support %s".formatted(method.label(), what));
+    }
+
+    private int operatorClass(IndexMethod method, IndexElem element, int type) {
+        if (method != IndexMethod.BTREE && element.ordering() != SortBy.Dir.DEFAULT) {
+            throw unsupported(method, "ASC/DESC options");
+        }
+        if (method != IndexMethod.BTREE && element.nullsOrdering() != SortBy.Nulls.DEFAULT) {
+            throw unsupported(method, "NULLS FIRST/LAST options");
+        }
         return element.opclass().isEmpty()
-                ? OperatorClasses.of(type, ddl.view())
+                ? OperatorClasses.of(method, type, ddl.view())
                 : OperatorClasses.checked(
-                        OperatorClasses.named(element.opclass()), type, ddl.view());
+                        OperatorClasses.named(method, element.opclass(), ddl.view()),
+                        type,
+                        ddl.view());
     }
 
     private Part part(
-            RelationDraft table, IndexElem element, int index, List<Reference> references) {
+            RelationDraft table,
+            IndexMethod method,
+            IndexElem element,
+            int index,
+            List<Reference> references) {
         int column = 0;
         String text = null;
         int type;
@@ -148,12 +202,7 @@ final class CreateIndex {
             expression = collate.arg();
         }
         if (name != null) {
-            var found = table.column(name);
-            if (found == null) {
-                ColumnDdl.checkNoIndex(name);
-                throw new SqlException(
-                        SqlState.UNDEFINED_COLUMN, "column \"" + name + "\" does not exist");
-            }
+            var found = column(table, name);
             column = found.number();
             type = found.type();
             collation = found.collation();
@@ -182,7 +231,7 @@ final class CreateIndex {
                 element.nullsOrdering() == SortBy.Nulls.DEFAULT
                         ? isDescending
                         : element.nullsOrdering() == SortBy.Nulls.FIRST;
-        int operatorClass = operatorClass(element, type);
+        int operatorClass = operatorClass(method, element, type);
         return new Part(
                 column,
                 text,
@@ -195,20 +244,24 @@ final class CreateIndex {
                 IndexCollations.collator(type, collation, operatorClass, ddl.view()));
     }
 
-    private static int included(RelationDraft table, IndexElem element) {
+    private static String includedName(IndexElem element) {
         var name = element.name();
         if (name == null) {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED,
                     "expressions are not supported in included columns");
         }
+        return name;
+    }
+
+    private static Relation.Column column(RelationDraft table, String name) {
         var column = table.column(name);
         if (column == null) {
             ColumnDdl.checkNoIndex(name);
             throw new SqlException(
                     SqlState.UNDEFINED_COLUMN, "column \"" + name + "\" does not exist");
         }
-        return column.number();
+        return column;
     }
 
     /// Evaluates the constant parts of an index expression, so that they fail now and not in every

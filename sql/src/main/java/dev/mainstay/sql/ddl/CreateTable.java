@@ -23,6 +23,7 @@ final class CreateTable {
 
     private final List<KeyConstraintDdl.KeySpec> keys = new ArrayList<>();
     private final List<Constraint> checks = new ArrayList<>();
+    private final List<Constraint> exclusions = new ArrayList<>();
 
     /// A foreign key and its referencing columns.
     private record Referring(Constraint constraint, List<String> columns) {}
@@ -64,6 +65,7 @@ final class CreateTable {
             }
         }
         new KeyConstraintDdl(ddl, naming).add(draft, keys);
+        exclusions.forEach(exclusion -> new ExclusionDdl(ddl, naming).add(draft, exclusion));
         checks.forEach(check -> new CheckConstraintDdl(ddl, naming).add(draft, check));
         likes.forEach(like -> like.addRest(draft));
         references.forEach(reference ->
@@ -140,7 +142,7 @@ final class CreateTable {
                 references.add(
                         new Referring(constraint, key != null && isOfTable ? key.fkAttrs() : on));
             }
-            case EXCLUSION -> throw SqlException.unsupported("EXCLUDE");
+            case EXCLUSION -> exclusions.add(constraint);
             case NULL, NOTNULL, DEFAULT, IDENTITY, GENERATED -> {
                 assert constraint.contype() != ConstrType.CHECK;
             }

@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.type.Collator;
 
 /// Chooses the collator by which an index orders a key column.
@@ -18,7 +19,12 @@ final class IndexCollations {
             throw Collator.indeterminate(
                     "could not determine which collation to use for index expression");
         }
-        var name = OperatorClasses.name(operatorClass);
+        var known = OperatorClass.of(operatorClass);
+        var name = known.name();
+        if (name.endsWith("_trgm_ops")
+                || (collator.isDeterministic() && !known.sortsByCollation())) {
+            return Collator.C;
+        }
         if (!name.endsWith("_pattern_ops")) {
             return collator;
         }

@@ -22,6 +22,8 @@ final class IndexDraft {
     String method = "btree";
     Map<String, String> options = Map.of();
     boolean isDeferrable;
+    List<Map<String, String>> classOptions = List.of();
+    List<Integer> exclusionOperators = List.of();
     boolean isReady = true;
     boolean isValid = true;
 
@@ -43,6 +45,8 @@ final class IndexDraft {
         method = index.method();
         options = index.options();
         isDeferrable = index.isDeferrable();
+        classOptions = index.classOptions();
+        exclusionOperators = index.exclusionOperators();
         isReady = index.isReady();
         isValid = index.isValid();
     }
@@ -67,7 +71,9 @@ final class IndexDraft {
                 isValid,
                 method,
                 options,
-                isDeferrable);
+                isDeferrable,
+                List.copyOf(classOptions),
+                List.copyOf(exclusionOperators));
     }
 
     static Index named(Index index, String name) {

@@ -210,6 +210,12 @@ final class KeyConstraintDdl {
                             table.namespace,
                             true);
         }
+        return reserve(table, given);
+    }
+
+    /// Returns a name that the user has given to a constraint and its index, or throws if it is
+    /// taken.
+    String reserve(RelationDraft table, String given) {
         new NameAvailability(ddl).exists(table.namespace, given, false);
         for (var constraint : table.constraints) {
             if (constraint.name().equals(given)) {

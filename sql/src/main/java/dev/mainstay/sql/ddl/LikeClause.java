@@ -202,7 +202,10 @@ final class LikeClause {
         int oid = ddl.newOid();
         var names =
                 GeneratedNames.columns(IndexColumns.names(source, index).subList(0, parts.size()));
-        var label = index.isPrimary() ? "pkey" : constraint != null ? "key" : "idx";
+        var label =
+                index.isPrimary()
+                        ? "pkey"
+                        : index.isExclusion() ? "excl" : constraint != null ? "key" : "idx";
         var name =
                 naming.relation(
                         table.name,
@@ -225,7 +228,7 @@ final class LikeClause {
         }
         if (constraint != null) {
             var key = new ConstraintDraft(ddl.newOid(), name, constraint.kind());
-            key.columns = constraint.columns().stream().map(columns::get).toList();
+            key.columns = parts.stream().map(Part::column).toList();
             key.index = oid;
             key.isDeferrable = constraint.isDeferrable();
             key.isDeferred = constraint.isDeferred();

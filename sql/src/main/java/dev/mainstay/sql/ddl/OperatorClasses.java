@@ -1,64 +1,56 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.ExtensionMembers;
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.BuiltInCasts;
-import dev.mainstay.sql.kind.CastContext;
-import dev.mainstay.sql.kind.CastMethod;
+import dev.mainstay.sql.index.OperatorClass;
+import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.kind.TypeKind;
-import dev.mainstay.sql.seed.Seed;
-import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Looks up the btree operator classes, which define how an index orders a type.
+/// Looks up operator classes, which define what an index does with a type.
 final class OperatorClasses {
-
-    private static final int BTREE = 403;
-
-    private static final Map<Integer, Integer> DEFAULTS = new HashMap<>();
-    private static final Map<String, Integer> NAMES = new HashMap<>();
-
-    private static final Map<Integer, Seed.Row> ROWS = new HashMap<>();
-
-    static {
-        for (var row : Seed.of("pg_opclass").rows()) {
-            if (row.oid("opcmethod") == BTREE) {
-                NAMES.put(row.text("opcname"), row.oid("oid"));
-                ROWS.put(row.oid("oid"), row);
-                if (row.isTrue("opcdefault")) {
-                    DEFAULTS.put(row.oid("opcintype"), row.oid("oid"));
-                }
-            }
-        }
-    }
 
     private OperatorClasses() {}
 
-    /// Returns a type's default class. Throws 42704 if it has none, like json.
+    /// Returns a type's default btree class. Throws 42704 if it has none, like json.
     static int of(int oid, CatalogView catalog) {
-        var type = base(oid, catalog);
-        if (type != null) {
-            var found = DEFAULTS.get(ordered(type));
-            if (found != null) {
-                return found;
-            }
+        return of(IndexMethod.BTREE, oid, catalog);
+    }
+
+    /// Returns a type's default class for a method, or throws 42704.
+    static int of(IndexMethod method, int oid, CatalogView catalog) {
+        var found = OperatorClass.findDefault(method, oid, catalog);
+        if (found != null) {
+            return found.oid();
         }
-        var name = type == null ? "???" : TypeNames.format(type);
+        var type = catalog.type(oid);
         throw new SqlException(
                         SqlState.UNDEFINED_OBJECT,
-                        "data type "
-                                + name
-                                + " has no default operator class for access method \"btree\"")
+                        "data type %s has no default operator class for access method \"%s\""
+                                .formatted(
+                                        type == null ? "???" : TypeNames.format(type),
+                                        method.label()))
                 .withHint(
                         "You must specify an operator class for the index or define a default"
                                 + " operator class for the data type.");
+    }
+
+    /// Returns a key's class for a new type. An explicit class, such as `text_pattern_ops`, stays
+    /// and must accept that type.
+    static int retyped(Relation.Part part, int type, CatalogView catalog) {
+        var old = OperatorClass.of(part.operatorClass());
+        return old.equals(OperatorClass.findDefault(old.method(), part.type(), catalog))
+                ? of(old.method(), type, catalog)
+                : checked(old.oid(), type, catalog);
     }
 
     private static @Nullable PgType base(int oid, CatalogView catalog) {
@@ -68,65 +60,57 @@ final class OperatorClasses {
 
     /// Returns the class if it accepts the type, or throws 42804.
     static int checked(int operatorClass, int oid, CatalogView catalog) {
-        var row = Objects.requireNonNull(ROWS.get(operatorClass));
+        var known = OperatorClass.of(operatorClass);
         var type = Objects.requireNonNull(base(oid, catalog));
-        int input = row.oid("opcintype");
-        var cast = BuiltInCasts.of(type.oid(), input);
-        if (type.oid() == input
-                || ordered(type) == input
-                || (cast != null
-                        && cast.method() == CastMethod.BINARY
-                        && cast.context() == CastContext.IMPLICIT)) {
+        if (known.accepts(type)) {
             return operatorClass;
         }
         throw new SqlException(
                 SqlState.DATATYPE_MISMATCH,
                 "operator class \"%s\" does not accept data type %s"
-                        .formatted(row.text("opcname"), TypeNames.format(type)));
-    }
-
-    /// Returns the type whose operators order this one.
-    private static int ordered(PgType type) {
-        if (type.isArray()) {
-            return Oids.ANYARRAY;
-        }
-        return switch (type.kind()) {
-            case ENUM -> Oids.ANYENUM;
-            case COMPOSITE -> Oids.RECORD;
-            case RANGE -> Oids.ANYRANGE;
-            case MULTIRANGE -> Oids.ANYMULTIRANGE;
-            case BASE, DOMAIN, PSEUDO ->
-                    switch (type.oid()) {
-                        case Oids.VARCHAR -> Oids.TEXT;
-                        case Oids.REGCLASS,
-                                Oids.REGTYPE,
-                                Oids.REGPROC,
-                                Oids.REGCONFIG,
-                                Oids.REGDICTIONARY,
-                                Oids.REGROLE,
-                                Oids.REGNAMESPACE ->
-                                Oids.OID;
-                        case Oids.CIDR -> Oids.INET;
-                        default -> type.oid();
-                    };
-        };
+                        .formatted(known.name(), TypeNames.format(type)));
     }
 
     /// Returns the class with this name, or throws 42704.
-    static int named(List<String> name) {
-        var found = NAMES.get(name.getLast());
-        if (found == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "operator class \""
-                            + String.join(".", name)
-                            + "\" does not exist for access method \"btree\"");
+    static int named(IndexMethod method, List<String> name, CatalogView catalog) {
+        var schema = name.size() > 1 ? catalog.namespace(name.get(name.size() - 2)) : null;
+        if (name.size() > 1 && schema == null) {
+            throw DdlErrors.noSchema(name.get(name.size() - 2));
         }
-        return found;
+        return OperatorClass.of(method)
+                .filter(one -> one.name().equals(name.getLast()))
+                .filter(one ->
+                        schema == null
+                                ? ExtensionMembers.isOnPath(one.oid(), catalog)
+                                : one.namespace(catalog) == schema.oid())
+                .findFirst()
+                .orElseThrow(() ->
+                        new SqlException(
+                                SqlState.UNDEFINED_OBJECT,
+                                "operator class \"%s\" does not exist for access method \"%s\""
+                                        .formatted(String.join(".", name), method.label())))
+                .oid();
     }
 
-    static String name(int operatorClass) {
-        var row = ROWS.get(operatorClass);
-        return row == null ? "" : row.text("opcname");
+    /// Returns the checked options of a class. They tune PostgreSQL's signatures and summaries,
+    /// which exact tokens do not need, so they are only shown and dumped.
+    static Map<String, String> options(int operatorClass, List<DefElem> given) {
+        if (given.isEmpty()) {
+            return Map.of();
+        }
+        var known = OperatorClass.of(operatorClass);
+        var name = known.name();
+        if (known.method() == IndexMethod.GIST
+                && name.matches("tsvector_ops|gist_(trgm|hstore)_ops")) {
+            return StorageParameters.SIGNATURE.read(given);
+        }
+        if (name.endsWith("_bloom_ops")) {
+            return StorageParameters.BLOOM.read(given);
+        }
+        if (name.endsWith("_minmax_multi_ops")) {
+            return StorageParameters.MINMAX_MULTI.read(given);
+        }
+        throw new SqlException(
+                SqlState.INVALID_PARAMETER_VALUE, "operator class " + name + " has no options");
     }
 }

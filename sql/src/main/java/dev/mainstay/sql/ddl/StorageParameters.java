@@ -3,6 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.kind.RelationKind;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -20,7 +21,18 @@ enum StorageParameters {
     /// The options with the prefix `toast.`. They are checked and discarded, as for a PostgreSQL
     /// table that has no TOAST table.
     TOAST,
+    /// A btree.
     INDEX,
+    HASH_INDEX,
+    GIST_INDEX,
+    GIN_INDEX,
+    BRIN_INDEX,
+    /// The options of the operator classes that PostgreSQL stores as signatures.
+    SIGNATURE,
+    /// The options of BRIN's `bloom` classes.
+    BLOOM,
+    /// The options of BRIN's `minmax_multi` classes.
+    MINMAX_MULTI,
     VIEW,
     COLUMN;
 
@@ -44,6 +56,16 @@ enum StorageParameters {
     /// Returns the parameters that a table, view or materialized view accepts.
     static StorageParameters ofRelation(RelationKind kind) {
         return kind == RelationKind.VIEW ? VIEW : TABLE;
+    }
+
+    static StorageParameters ofIndex(IndexMethod method) {
+        return switch (method) {
+            case BTREE -> INDEX;
+            case HASH, SPGIST -> HASH_INDEX;
+            case GIST -> GIST_INDEX;
+            case GIN -> GIN_INDEX;
+            case BRIN -> BRIN_INDEX;
+        };
     }
 
     /// Returns the checked options of a new object.
@@ -159,6 +181,31 @@ enum StorageParameters {
                         case "vacuum_cleanup_index_scale_factor" -> new RealValue(0, 1e10);
                         default -> null;
                     };
+            case HASH_INDEX -> name.equals("fillfactor") ? new IntegerValue(10, 100) : null;
+            case GIST_INDEX ->
+                    name.equals("buffering")
+                            ? new Choice("\"on\", \"off\", and \"auto\"", "auto|on|off")
+                            : HASH_INDEX.valuesOf(name);
+            case GIN_INDEX ->
+                    switch (name) {
+                        case "fastupdate" -> new BooleanValue();
+                        case "gin_pending_list_limit" -> new IntegerValue(64, Integer.MAX_VALUE);
+                        default -> null;
+                    };
+            case BRIN_INDEX ->
+                    switch (name) {
+                        case "autosummarize" -> new BooleanValue();
+                        case "pages_per_range" -> new IntegerValue(1, 131_072);
+                        default -> null;
+                    };
+            case SIGNATURE -> name.equals("siglen") ? new IntegerValue(1, 2024) : null;
+            case BLOOM ->
+                    switch (name) {
+                        case "n_distinct_per_range" -> new RealValue(-1, Integer.MAX_VALUE);
+                        case "false_positive_rate" -> new RealValue(0.0001, 0.25);
+                        default -> null;
+                    };
+            case MINMAX_MULTI -> name.equals("values_per_range") ? new IntegerValue(8, 256) : null;
             case VIEW ->
                     switch (name) {
                         case "security_barrier", "security_invoker" -> new BooleanValue();

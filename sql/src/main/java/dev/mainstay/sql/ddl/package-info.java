@@ -17,7 +17,7 @@
 ///   [AlterColumnType], [TypeWidening], [ColumnActions], [InapplicableActions], [RowTypeUsers].
 /// - Constraints and indexes: [KeyConstraintDdl], [KeyFromIndex], [CheckConstraintDdl],
 ///   [ForeignKeyDdl], [CreateIndex], [AlterIndex], [Reindex], [FunctionIndexes], [OperatorClasses],
-///   [ConcurrentIndexes], [IndexPhases].
+///   [ConcurrentIndexes], [IndexPhases], [ExclusionDdl].
 /// - Aggregates, operators and casts: [CreateAggregate], [OperatorDdl], [CastDdl],
 ///   [DefinitionOptions].
 /// - Routines and triggers: [CreateRoutine], [AlterRoutine], [RoutineNames], [RoutineOptions],

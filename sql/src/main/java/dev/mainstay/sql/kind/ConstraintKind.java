@@ -5,6 +5,7 @@ public enum ConstraintKind implements LetterCode {
     PRIMARY_KEY('p'),
     UNIQUE('u'),
     CHECK('c'),
+    EXCLUSION('x'),
     FOREIGN_KEY('f');
 
     private final char letter;

@@ -128,6 +128,18 @@ record IndexExpressions(
                 : family;
     }
 
+    /// Returns whether the value can be computed before the table is read.
+    boolean isKnownBeforeScan(Expr value) {
+
+        return !TableSets.overlap(table.level.bits(value), table.bit)
+                && !VolatilityCheck.isVolatile(value);
+    }
+
+    boolean isKey(Expr expression, int position) {
+        return Simplifier.withoutRelabel(expression)
+                .equals(Simplifier.withoutRelabel(expressions.get(position)));
+    }
+
     /// Returns whether the index contains all rows that pass the filters.
     boolean isUsable(List<Clause> filters) {
         if (predicate == null) {
@@ -149,13 +161,13 @@ record IndexExpressions(
     }
 
     /// Returns the order of the entries that agree in the first `equal` columns: the other columns,
-    /// then the row's key.
+    /// then the row's key. Any index but a btree has only the order of the row's key.
     List<Path.Order> order(JoinGraph graph, int equal) {
         var order = new ArrayList<Path.Order>();
         if (isOutdated()) {
             return order;
         }
-        for (int i = equal; i < expressions.size(); i++) {
+        for (int i = equal; index.isBtree() && i < expressions.size(); i++) {
             add(order, graph, expressions.get(i), index.parts().get(i));
         }
         var primary = relation.rowIndex();

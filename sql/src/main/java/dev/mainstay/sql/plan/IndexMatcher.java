@@ -39,6 +39,9 @@ final class IndexMatcher {
     /// Returns the narrowest bounds. If they have several arrays, whose seeks multiply, also
     /// returns bounds with one array.
     List<IndexUse> matches() {
+        if (!index.isBtree()) {
+            return new TokenMatcher(source).matches(clauses);
+        }
         var narrowest = match(Integer.MAX_VALUE);
         return narrowest.arrays() > 1 ? List.of(narrowest, match(1)) : List.of(narrowest);
     }
@@ -76,7 +79,10 @@ final class IndexMatcher {
                                         && c.isAny() == isAny
                                         && match.isExact();
                         case IndexCondition.NullTest c -> !c.isNot();
-                        case IndexCondition.RowComparison _, IndexCondition.Prefix _ -> false;
+                        case IndexCondition.RowComparison _,
+                                IndexCondition.Prefix _,
+                                IndexCondition.Search _ ->
+                                false;
                     };
             if (isKey) {
                 return match;
@@ -125,7 +131,8 @@ final class IndexMatcher {
 
     private void collect(Clause clause, int position, List<Match> to) {
         var condition = clause.expression;
-        var found = isKey(condition, position) ? truth(true) : condition(condition, position);
+        var found =
+                source.isKey(condition, position) ? truth(true) : condition(condition, position);
         if (found != null) {
             to.add(new Match(clause, found, isExact(found)));
         } else if (condition instanceof Expr.OperatorCall call) {
@@ -138,15 +145,16 @@ final class IndexMatcher {
             case Comparison c ->
                     IndexBoundValues.isExact(c.operand().type(), c.operand().columnType());
             case IndexCondition.NullTest _ -> true;
-            case IndexCondition.RowComparison _, IndexCondition.Prefix _ -> false;
+            case IndexCondition.RowComparison _, IndexCondition.Prefix _, IndexCondition.Search _ ->
+                    false;
         };
     }
 
     private @Nullable IndexCondition condition(Expr condition, int position) {
         var prefix = LikePrefix.of(condition);
         if (prefix != null) {
-            return isKey(prefix.text(), position)
-                            && isKnownBeforeScan(prefix.condition().pattern())
+            return source.isKey(prefix.text(), position)
+                            && source.isKnownBeforeScan(prefix.condition().pattern())
                             && prefix.suits(family(position))
                     ? prefix.condition()
                     : null;
@@ -168,14 +176,14 @@ final class IndexMatcher {
                 var commuted = rows.operators().stream().map(IndexMatcher::commutator).toList();
                 yield found != null ? found : rows(commuted, rows.right(), rows.left(), position);
             }
-            case Expr.NullTest test when !test.isRow() && isKey(test.argument(), position) ->
+            case Expr.NullTest test when !test.isRow() && source.isKey(test.argument(), position) ->
                     new IndexCondition.NullTest(test.isNot());
             case Expr.BooleanTest(var argument, Boolean value, boolean isNot, _)
-                    when value != null && !isNot && isKey(argument, position) ->
+                    when value != null && !isNot && source.isKey(argument, position) ->
                     truth(value);
             case Expr.Bool e
                     when e.kind() == Expr.BoolKind.NOT
-                            && isKey(e.arguments().getFirst(), position) ->
+                            && source.isKey(e.arguments().getFirst(), position) ->
                     truth(false);
             default -> null;
         };
@@ -197,10 +205,10 @@ final class IndexMatcher {
             return null;
         }
         var types = BuiltInOperators.get(operator);
-        int columnType = isKey(key, position) ? types.left() : widenedKeyType(key, position);
+        int columnType = source.isKey(key, position) ? types.left() : widenedKeyType(key, position);
         // An anonymous row may have fields of other types, and so other keys.
         boolean isOtherRow = columnType == Oids.RECORD && !isAny && key.type() != value.type();
-        return columnType == 0 || isOtherRow || !isKnownBeforeScan(value)
+        return columnType == 0 || isOtherRow || !source.isKnownBeforeScan(value)
                 ? null
                 : new Comparison(
                         Strategy.of(strategy),
@@ -213,7 +221,7 @@ final class IndexMatcher {
         if (expression instanceof Expr.FunctionCall call
                 && (call.type() == Oids.INT8 || call.type() == Oids.INT4)
                 && call.arguments().size() == 1
-                && isKey(call.arguments().getFirst(), position)) {
+                && source.isKey(call.arguments().getFirst(), position)) {
             int type = call.arguments().getFirst().type();
             var cast =
                     type == Oids.INT2 || type == Oids.INT4
@@ -258,8 +266,8 @@ final class IndexMatcher {
                 SUBNET.contains(written.operator()) ? written : OperatorFamilies.commuted(written);
         if (call == null
                 || !SUBNET.contains(call.operator())
-                || !isKey(call.arguments().getFirst(), position)
-                || !isKnownBeforeScan(call.arguments().getLast())) {
+                || !source.isKey(call.arguments().getFirst(), position)
+                || !source.isKnownBeforeScan(call.arguments().getLast())) {
             return List.of();
         }
         var network = call.arguments().getLast();
@@ -286,23 +294,11 @@ final class IndexMatcher {
                 function.oid(), function.returnType(), -1, Expr.Form.CALL, List.of(arguments), 0);
     }
 
-    /// Returns whether the value can be computed before the table is read.
-    private boolean isKnownBeforeScan(Expr value) {
-        var table = source.table();
-        return !TableSets.overlap(table.level.bits(value), table.bit)
-                && !VolatilityCheck.isVolatile(value);
-    }
-
     private boolean isSorted(int position) {
         return !source.isOutdated(index.parts().get(position));
     }
 
     private int family(int position) {
         return IndexExpressions.family(source.table().level, index.parts().get(position));
-    }
-
-    private boolean isKey(Expr expression, int position) {
-        return Simplifier.withoutRelabel(expression)
-                .equals(Simplifier.withoutRelabel(source.expressions().get(position)));
     }
 }

@@ -45,7 +45,10 @@ final class IndexPaths {
         var rest = new ArrayList<>(table.filters);
         rest.addAll(joinClauses);
         rest.removeAll(new HashSet<>(bounds.exact()));
-        var use = bounds.index().holdsRows() ? bounds : withEntryUse(table, bounds, rest);
+        var use =
+                bounds.index().holdsRows() || !bounds.index().isBtree()
+                        ? bounds
+                        : withEntryUse(table, bounds, rest);
         double filterCost = Costs.of(BaseTable.expressions(rest));
         rest.removeAll(new HashSet<>(use.bounding()));
         double found = entries(table, use);
@@ -70,10 +73,14 @@ final class IndexPaths {
                             + (use.entries().isIndexOnly() ? 0 : fetchedShare(use) * FETCH)
                             + filterCost;
         }
+        boolean isOff =
+                !use.index().isBtree()
+                        && !table.level.planning.costs.isEnabled("enable_bitmapscan")
+                        && !table.level.planning.costs.isEnabled("enable_indexscan");
         var cost =
                 new Plan.Cost(
-                        SEEK,
-                        SEEK * use.seeks() + read * each,
+                        SEEK + (isOff ? Costs.DISABLED : 0),
+                        SEEK * use.seeks() + read * each + (isOff ? Costs.DISABLED : 0),
                         Math.min(rows, found),
                         Costs.width(table.columns));
         return new Path.Scan(table, use, joinClauses, requiredOuter, cost, order);
@@ -143,6 +150,7 @@ final class IndexPaths {
         var table = scan.table();
         var use = Objects.requireNonNull(scan.use());
         if (use.index().holdsRows()
+                || !use.index().isBtree()
                 || use.entries().isIndexOnly()
                 || selectivity.isGuess(BaseTable.expressions(use.bounding()))
                 || !table.level.planning.costs.isEnabled("enable_bitmapscan")) {
@@ -164,6 +172,7 @@ final class IndexPaths {
             double total =
                     scan.cost().total() + building - fetching * (1 - selectivity.of(conditions));
             if (!second.index().holdsRows()
+                    && other.cost().startup() < Costs.DISABLED
                     && !selectivity.isGuess(conditions)
                     && total < (best == null ? scan : best).cost().total()) {
                 var bitmap = new IndexUse.Bitmap(second, new Plan.Cost(SEEK, building, rows, 0));

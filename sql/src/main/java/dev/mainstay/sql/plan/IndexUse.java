@@ -63,7 +63,8 @@ record IndexUse(
     }
 
     private static boolean isAny(IndexCondition key) {
-        return key instanceof IndexCondition.Comparison comparison && comparison.isAny();
+        return (key instanceof IndexCondition.Comparison comparison && comparison.isAny())
+                || (key instanceof IndexCondition.Search search && search.isAny());
     }
 
     IndexUse backward() {

@@ -168,6 +168,8 @@ final class Selectivity {
             case "<>" -> Math.max(0, 1 - equal(left, right) - estimates.knownNulls(left));
             case "~~", "~~*", "~", "~*", "^@" -> matching(call);
             case "!~~", "!~~*", "!~", "!~*" -> 1 - DEFAULT_MATCH;
+            case "@@", "@@@", "@?", "?&", "?|", "-|-", "%", "%>", "<%", "%>>", "<<%" ->
+                    DEFAULT_MATCH;
             case "@>", "<@", "&&", "?", "<<", "<<=", ">>", ">>=" -> 0.01;
             default -> UNKNOWN;
         };

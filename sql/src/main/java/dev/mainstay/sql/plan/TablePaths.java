@@ -62,7 +62,7 @@ final class TablePaths {
     private List<IndexExpressions> indexes(BaseTable table, Relation relation) {
         var keys = new ArrayList<IndexExpressions>();
         for (var index : relation.indexes()) {
-            if (index.isValid() && index.method().equals("btree")) {
+            if (index.isValid()) {
                 keys.add(IndexExpressions.of(table, relation, index));
                 selectivity.noteIndex(keys.getLast());
             }
@@ -103,7 +103,7 @@ final class TablePaths {
             table.paths.add(indexPaths.path(table, use, List.of(), 0, forward));
         }
         var backward = usefulOrder(table, keys, use.backward());
-        if (!backward.isEmpty()) {
+        if (!backward.isEmpty() && keys.index().isBtree()) {
             table.paths.add(indexPaths.path(table, use.backward(), List.of(), 0, backward));
         }
     }

@@ -27,8 +27,8 @@
 ///   [PushedCondition], [LateralChecks], [Expansion], [SubqueryPaths], [ExistsAsIn].
 /// - Parameters and SQL functions: [ParameterSensitivity], [FunctionInlining].
 /// - Scans: [FromPlanner], [ScanPlanner], [BaseTable], [IndexExpressions], [IndexMatcher],
-///   [IndexUse], [IndexBoundValues], [LikePrefix], [IndexPaths], [EntryColumns], [OrPaths],
-///   [TidMatcher], [SystemScanKeys].
+///   [TokenMatcher], [IndexUse], [IndexBoundValues], [LikePrefix], [IndexPaths], [EntryColumns],
+///   [OrPaths], [TidMatcher], [SystemScanKeys].
 /// - Joins: [Clause], [EquivalenceClass], [EquivalenceClasses], [OuterJoin], [JoinRules],
 ///   [JoinRelation], [JoinPaths], [Path], [PathPruning], [MergeJoinPaths], [Uniqueness],
 ///   [LoopCaching].

@@ -52,7 +52,7 @@ final class IndexTables {
                         .flag(index.isUnique())
                         .flag(!index.areNullsDistinct())
                         .flag(index.isPrimary())
-                        .flag(false)
+                        .flag(index.isExclusion())
                         .flag(!table.isDeferrable(index))
                         .flag(false)
                         .flag(index.isValid())
@@ -112,7 +112,10 @@ final class IndexTables {
                         .int4(0)
                         .flag(constraint.kind() != ConstraintKind.CHECK || constraint.isNoInherit())
                         .int2Array(constraint.columns());
-        if (foreign == null) {
+        var index = foreign == null ? relation.index(constraint.index()) : null;
+        if (index != null && index.isExclusion()) {
+            cells.nulls(5).oidArray(index.exclusionOperators());
+        } else if (foreign == null) {
             cells.nulls(6);
         } else {
             var operators = operators(request, relation, constraint);

@@ -343,10 +343,13 @@ public final class ObjectDependencies {
                                         ? relation(dependent, 0)
                                         : new ObjectAddress(
                                                 rule(relation, dependent), dependent, 0);
-        // An index or check is dropped automatically with a column of its own table.
+        // An index or check is dropped automatically with a column of its own table. An exclusion
+        // constraint is not, if only its expressions name the column.
+        var index = relation.index(dependent);
         boolean isOwnColumn =
                 reference.object() == relation.oid()
                         && dependent > relation.columns().size()
+                        && (index == null || !index.isExclusion())
                         && self.catalog() != BuiltInObjects.CLASS_TRIGGER
                         && self.catalog() != BuiltInObjects.CLASS_POLICY;
         add(

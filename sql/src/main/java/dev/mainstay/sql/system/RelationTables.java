@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.kind.Persistence;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.service.TableSizes;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class RelationTables {
 
     private static final int HEAP = 2;
-    private static final int BTREE = 403;
 
     private static final int OID = 1;
     private static final int NAME = 2;
@@ -127,7 +127,7 @@ final class RelationTables {
                         .oid(0)
                         .oid(0)
                         .oid(relation.owner())
-                        .oid(BTREE)
+                        .oid(IndexMethod.of(index.method()).oid())
                         .oid(index.storage())
                         .oid(0)
                         .int4(size.pages())

@@ -103,6 +103,39 @@ final class ConstraintViolations {
                 .about(schema(), table.name(), null, null, index.name());
     }
 
+    /// Returns the error for a deferrable constraint that ON CONFLICT would use as an arbiter.
+    SqlException noArbiter(Relation.Index index) {
+        return new SqlException(
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "ON CONFLICT does not support deferrable unique constraints/exclusion"
+                                + " constraints as arbiters")
+                .about(schema(), table.name(), null, null, index.name());
+    }
+
+    /// Returns the error for two rows that an exclusion constraint forbids.
+    ///
+    /// @param isInBuild whether both rows are older than the constraint
+    SqlException excluded(
+            Relation.Index index,
+            @Nullable Object[] values,
+            @Nullable Object[] others,
+            boolean isInBuild) {
+        var message =
+                isInBuild
+                        ? "could not create exclusion constraint \""
+                        : "conflicting key value violates exclusion constraint \"";
+        var other = isInBuild ? "key" : "existing key";
+        return new SqlException(SqlState.EXCLUSION_VIOLATION, message + index.name() + "\"")
+                .withDetail(
+                        mayShow(index.parts().stream().map(Relation.Part::column).toList())
+                                ? "Key %s conflicts with %s %s."
+                                        .formatted(key(index, values), other, key(index, others))
+                                : isInBuild
+                                        ? "Key conflicts exist."
+                                        : "Key conflicts with existing key.")
+                .about(schema(), table.name(), null, null, index.name());
+    }
+
     /// Formats an index key as `(a, b)=(1, 2)`.
     private String key(Relation.Index index, @Nullable Object[] values) {
         var names = new ArrayList<String>();

@@ -2,8 +2,6 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.row.KeyBuilder;
@@ -41,14 +39,14 @@ final class DeferrableKeys {
             var _ = execution.transaction().lock(prefix, RowLockMode.UPDATE, LockWait.NEVER);
             // The table may be altered while the check waits, since that leaves these entries as
             // they are.
-            var constraint = constraint(keys.index());
+            var constraint = constraint(layout.table(), keys.index());
             var identity = new Identity(Kind.UNIQUE_CHECK, constraint.oid(), layout);
             checks.queueCheck(constraint, 0, new Action(identity, key -> check(keys, key)), values);
         }
     }
 
-    private Constraint constraint(Relation.Index index) {
-        for (var constraint : layout.table().constraints()) {
+    static Constraint constraint(Relation table, Relation.Index index) {
+        for (var constraint : table.constraints()) {
             if (constraint.kind() != ConstraintKind.FOREIGN_KEY
                     && constraint.index() == index.oid()) {
                 return constraint;
@@ -89,14 +87,5 @@ final class DeferrableKeys {
             }
         }
         return found;
-    }
-
-    /// Returns the error for a deferrable constraint that ON CONFLICT would use as an arbiter.
-    SqlException noArbiter(Relation.Index index) {
-        return new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                        "ON CONFLICT does not support deferrable unique constraints/exclusion"
-                                + " constraints as arbiters")
-                .about(violations.schema(), layout.table().name(), null, null, index.name());
     }
 }

@@ -40,7 +40,10 @@ public final class ExpressionSampler {
                     IntStream.range(0, columns.size())
                             .filter(i -> index.parts().get(i).column() == 0)
                             .toArray();
-            if (index.isValid() && index.predicate() == null && expressions.length > 0) {
+            if (index.isValid()
+                    && index.isBtree()
+                    && index.predicate() == null
+                    && expressions.length > 0) {
                 found.add(statistics(index, columns, expressions));
             }
         }

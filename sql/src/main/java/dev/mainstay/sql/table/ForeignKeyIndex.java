@@ -29,7 +29,12 @@ record ForeignKeyIndex(IndexKeys keys, List<Integer> columns, int length) {
                     || !hasAllChildren(layout.table(), index, columns, execution)) {
                 continue;
             }
-            var found = new ForeignKeyIndex(layout.keys(index.oid()), columns, length);
+            var keys = layout.keys(index.oid());
+            length = Math.min(length, keys.prefixColumns());
+            if (length == 0) {
+                continue;
+            }
+            var found = new ForeignKeyIndex(keys, columns, length);
             if (found.isComplete()) {
                 return found;
             }
@@ -63,8 +68,10 @@ record ForeignKeyIndex(IndexKeys keys, List<Integer> columns, int length) {
     /// Returns whether every entry with a key's prefix belongs to a child of that key.
     boolean isComplete() {
         var first = keys.index().parts().subList(0, length);
-        return columns.stream()
-                .allMatch(column -> first.stream().anyMatch(part -> part.column() == column));
+        return keys.index().isBtree()
+                && columns.stream()
+                        .allMatch(
+                                column -> first.stream().anyMatch(part -> part.column() == column));
     }
 
     /// Returns the prefix of the entries of a key's children.

@@ -30,10 +30,9 @@ final class IndexBuild implements AutoCloseable {
                         Math.min(StatementMemory.of(setting).work(), Math.min(share, 1 << 30)));
     }
 
-    /// Adds the entry of a row, unless a partial index leaves the row out.
+    /// Adds the entries of a row, unless a partial index leaves the row out.
     void addEntry(byte[] rowKey, @Nullable Object[] row) {
-        if (entries.covers(row)) {
-            var entry = entries.keys().entry(entries.values(row), rowKey);
+        for (var entry : entries.entries(rowKey, row)) {
             sorter.add(entry.key(), entry.value());
         }
     }

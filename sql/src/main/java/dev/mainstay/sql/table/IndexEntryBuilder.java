@@ -6,6 +6,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.LargeValue;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Computes the values of one index from a row, and whether a partial index contains the row.
@@ -81,6 +82,11 @@ final class IndexEntryBuilder {
                             : expression.value(row, Evaluator.NO_ROW);
         }
         return values;
+    }
+
+    /// Returns a row's entries in ascending order; none if a partial index leaves the row out.
+    List<IndexKeys.Entry> entries(byte[] rowKey, @Nullable Object[] row) {
+        return covers(row) ? keys.entries(values(row), rowKey) : List.of();
     }
 
     /// Returns the stored key of a unique entry with these values.

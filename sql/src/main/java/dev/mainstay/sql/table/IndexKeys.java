@@ -1,8 +1,10 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.index.TokenIndex;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.KeyDecoder;
@@ -11,7 +13,9 @@ import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// An entry's key has the storage number and, for each column, the byte 1 and the value. NULL is a
 /// single byte: 0 for NULLS FIRST, else 2. An entry that need not be unique, or has a NULL, ends
 /// with the row's key, so that it differs from all others.
+///
+/// In an index of another method than btree, a token of [TokenIndex] stands for the columns.
 ///
 /// An entry's value locates the row: either 1 and the row's key without its storage number, or 0
 /// and the length (four bytes) of the row's key at the end of the entry's key.
@@ -36,11 +42,13 @@ public class IndexKeys {
     private final Relation.Index index;
     private final int storage;
     private final List<KeyEncoder> forms = new ArrayList<>();
+    private final @Nullable TokenIndex tokens;
 
     IndexKeys(Relation.Index index, int storage, IntFunction<PgType> typeOf) {
         this.index = index;
         this.storage = storage;
-        for (var part : index.parts()) {
+        tokens = index.isBtree() ? null : new TokenIndex(index, typeOf);
+        for (var part : tokens == null ? index.parts() : List.<Relation.Part>of()) {
             var type = typeOf.apply(part.type());
             while (type.kind() == TypeKind.DOMAIN) {
                 type = typeOf.apply(type.base());
@@ -68,6 +76,19 @@ public class IndexKeys {
         return index;
     }
 
+    /// Returns null for a btree.
+    @Nullable TokenIndex tokens() {
+        return tokens;
+    }
+
+    /// Returns how many of the first columns a [#prefix] can have. In any index but a btree, rows
+    /// with other values may have the same prefix.
+    int prefixColumns() {
+        return tokens == null
+                ? index.parts().size()
+                : tokens.isScalar(0) && index.parts().getFirst().collator().isCurrent() ? 1 : 0;
+    }
+
     /// Writes the prefix of all keys whose first `count` columns have these values. With all
     /// columns, the prefix is the key of a unique entry.
     public KeyBuilder prefix(KeyBuilder sink, @Nullable Object[] values, int count) {
@@ -80,6 +101,10 @@ public class IndexKeys {
 
     /// Writes one column.
     void column(KeyBuilder sink, int position, @Nullable Object value) {
+        if (tokens != null) {
+            sink.raw(tokens.token(position, value));
+            return;
+        }
         var part = index.parts().get(position);
         if (value == null) {
             sink.int1(part.areNullsFirst() ? 0 : 2);
@@ -125,7 +150,32 @@ public class IndexKeys {
         return true;
     }
 
-    /// Returns the entry for the row with key `rowKey`.
+    /// Returns the entries for the row with key `rowKey`, in ascending order.
+    List<Entry> entries(@Nullable Object[] values, byte[] rowKey) {
+        if (tokens == null) {
+            return List.of(entry(values, rowKey));
+        }
+        if (!index.parts().stream().allMatch(part -> part.collator().isCurrent())) {
+            throw otherCollatorVersion();
+        }
+        var distinct = new TreeSet<byte[]>(Arrays::compareUnsigned);
+        tokens.tokens(values, distinct::add);
+        var suffix = TableLayout.suffix(rowKey);
+        var value = new KeyBuilder().int1(IN_KEY).int4(suffix.length).toByteArray();
+        var entries = new CheckedList<Entry>();
+        var sink = new KeyBuilder();
+        for (var token : distinct) {
+            sink.truncate(0);
+            entries.add(
+                    new Entry(
+                            checked(TableLayout.begin(sink, storage).raw(token).raw(suffix)),
+                            value,
+                            false));
+        }
+        return entries;
+    }
+
+    /// Returns the entry of a btree for the row with key `rowKey`.
     Entry entry(@Nullable Object[] values, byte[] rowKey) {
         var suffix = TableLayout.suffix(rowKey);
         var sink = prefix(new KeyBuilder(), values, values.length);

@@ -7,14 +7,19 @@ import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Corrects an index that was built from a snapshot while its table's writers went on, like
@@ -166,6 +171,11 @@ public final class IndexValidation implements AutoCloseable {
         private boolean hasNew;
         private boolean hasEntries = true;
 
+        /// A cache for [#entryKeys], since a row with many tokens is met once for each.
+        private final Map<Key, Set<Key>> knownRows = new HashMap<>();
+
+        private long knownBytes;
+
         Scans(Relation table, Relation.Index index, byte[] descriptor) {
             storage = table.storage();
             oldRows = scan(built, storage);
@@ -209,10 +219,14 @@ public final class IndexValidation implements AutoCloseable {
             boolean isChanged =
                     order != 0 || revision(oldRows.value()) != revision(newRows.value());
             if (order <= 0) {
-                var old = isChanged ? entry(oldRows.key(), oldRows.value(), entries) : null;
-                var record = old == null ? null : now.record(old.key());
-                if (old != null && record != null) {
-                    checkStored(old.key(), record, entries);
+                for (var old :
+                        isChanged
+                                ? entries(oldRows.key(), oldRows.value(), entries)
+                                : List.<IndexKeys.Entry>of()) {
+                    var record = now.record(old.key());
+                    if (record != null) {
+                        checkStored(old.key(), record, entries);
+                    }
                 }
                 hasOld = oldRows.next();
             }
@@ -225,8 +239,8 @@ public final class IndexValidation implements AutoCloseable {
             }
         }
 
-        private IndexKeys.@Nullable Entry entry(byte[] key, byte[] record, InvalidIndex entries) {
-            return entries.entry(
+        private List<IndexKeys.Entry> entries(byte[] key, byte[] record, InvalidIndex entries) {
+            return entries.entries(
                     key, entries.decode(key, record, VersionRecords.SQL_HEADER, this::chunk));
         }
 
@@ -243,21 +257,39 @@ public final class IndexValidation implements AutoCloseable {
             return IndexKeys.rowKey(storage, entryKey, record, VersionRecords.SQL_HEADER);
         }
 
+        /// Returns the keys of the entries that a row has in the second snapshot.
+        private Set<Key> entryKeys(byte[] rowKey, InvalidIndex entries) {
+            var keys = knownRows.get(Key.wrap(rowKey));
+            if (keys == null) {
+                keys = new HashSet<>();
+                var row = now.record(rowKey);
+                for (var entry :
+                        row == null ? List.<IndexKeys.Entry>of() : entries(rowKey, row, entries)) {
+                    keys.add(Key.wrap(entry.key()));
+                    knownBytes += entry.key().length;
+                }
+                if (knownBytes > BATCH_BYTES) {
+                    knownRows.clear();
+                    knownBytes = 0;
+                }
+                knownRows.put(Key.wrap(rowKey), keys);
+                knownBytes += rowKey.length;
+            }
+            return keys;
+        }
+
         /// Queues the removal of a stored entry if its row does not account for it.
         private void checkStored(byte[] key, byte[] record, InvalidIndex entries) {
             var rowKey = rowOf(key, record);
-            var row = now.record(rowKey);
-            var right = row == null ? null : entry(rowKey, row, entries);
-            if (right == null || !Arrays.equals(right.key(), key)) {
+            if (!entryKeys(rowKey, entries).contains(Key.wrap(key))) {
                 boolean isUnique = IndexKeys.isUniqueEntry(record, VersionRecords.SQL_HEADER);
                 add(new Repair(key, null, isUnique, rowKey, revision(record)));
             }
         }
 
-        /// Queues the entry of a row if the index lacks it.
+        /// Queues the entries of a row that the index lacks.
         private void checkPresent(byte[] key, byte[] row, InvalidIndex entries) {
-            var entry = entry(key, row, entries);
-            if (entry != null) {
+            for (var entry : entries(key, row, entries)) {
                 var record = now.record(entry.key());
                 if (record == null || !Arrays.equals(key, rowOf(entry.key(), record))) {
                     add(

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// - A writer stores a row's non-unique entry with every version of the row.
 /// - A row gains or loses a unique key only under the lock of that key. A unique entry counts only
 ///   if its row really has the key.
-final class InvalidIndex {
+final class InvalidIndex implements IndexWriter {
 
     /// The classes of errors that an index expression raises for a bad value.
     private static final Set<String> DATA_ERROR_CLASSES = Set.of("22", "23", "2F", "P0");
@@ -38,8 +38,18 @@ final class InvalidIndex {
         violations = new ConstraintViolations(layout, execution);
     }
 
-    /// Returns the entry of a row, or null if a partial index leaves the row out.
-    IndexKeys.@Nullable Entry entry(byte[] key, @Nullable Object[] row) {
+    /// Returns the entries of a row in an index of any method.
+    List<IndexKeys.Entry> entries(byte[] key, @Nullable Object[] row) {
+        return builder.entries(key, row);
+    }
+
+    /// Returns whether an index expression has failed on a bad value.
+    static boolean isDataError(SqlException error) {
+        return DATA_ERROR_CLASSES.contains(error.code().substring(0, 2));
+    }
+
+    /// Returns the entry of a row in a btree, or null if a partial index leaves the row out.
+    private IndexKeys.@Nullable Entry entry(byte[] key, @Nullable Object[] row) {
         return builder.covers(row) ? builder.keys().entry(builder.values(row), key) : null;
     }
 
@@ -49,7 +59,7 @@ final class InvalidIndex {
         try {
             return entry(key, row);
         } catch (SqlException e) {
-            if (DATA_ERROR_CLASSES.contains(e.code().substring(0, 2))) {
+            if (isDataError(e)) {
                 return null;
             }
             throw e;
@@ -62,14 +72,17 @@ final class InvalidIndex {
         return row;
     }
 
-    void insert(byte[] key, @Nullable Object[] row) {
+    @Override
+    public void insert(byte[] key, @Nullable Object[] row) {
         var entry = entry(key, row);
         if (entry != null) {
             put(entry, key, row);
         }
     }
 
-    void update(byte[] key, @Nullable Object[] before, byte[] newKey, @Nullable Object[] now) {
+    @Override
+    public void update(
+            byte[] key, @Nullable Object[] before, byte[] newKey, @Nullable Object[] now) {
         var old = oldEntry(key, before);
         var entry = entry(newKey, now);
         boolean isSame =
@@ -85,7 +98,8 @@ final class InvalidIndex {
         }
     }
 
-    void delete(byte[] key, @Nullable Object[] row) {
+    @Override
+    public void delete(byte[] key, @Nullable Object[] row) {
         var entry = oldEntry(key, row);
         if (entry != null) {
             remove(entry, key);
@@ -110,8 +124,8 @@ final class InvalidIndex {
         transaction.delete(entry.key());
     }
 
-    /// Does for this index what [TableWriter#findConflict] does.
-    byte @Nullable [] findConflict(
+    @Override
+    public byte @Nullable [] findConflict(
             @Nullable Object[] row, List<Integer> arbiters, @Nullable RowLockMode lock) {
         if (!TableWriter.isArbiter(builder, arbiters) || !builder.covers(row)) {
             return null;

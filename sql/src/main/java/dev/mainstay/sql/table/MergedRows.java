@@ -184,7 +184,7 @@ final class MergedRows implements Rows {
 
     private SqlException affectedTwice(TriggerEvent event) {
         return transaction.wasWrittenByNestedCode(lock.key())
-                ? TableWriter.changedByTrigger(event)
+                ? TableTriggers.changedByTrigger(event)
                 : new SqlException(
                                 SqlState.CARDINALITY_VIOLATION,
                                 "MERGE command cannot affect row a second time")

@@ -206,7 +206,7 @@ final class ModifiedRows implements Rows {
         }
         if ((triggers == null && transaction.wasWrittenByNestedCode(key))
                 || transaction.moves().endsInCode(key)) {
-            throw TableWriter.changedByTrigger(
+            throw TableTriggers.changedByTrigger(
                     plan.command() == Query.Command.DELETE
                             ? TriggerEvent.DELETE
                             : TriggerEvent.UPDATE);

@@ -169,7 +169,7 @@ final class ReferentialActions {
         }
         if (writer.triggers != null
                 && !child.stored.isSame(execution.transaction().getNewest(child.key))) {
-            throw TableWriter.changedByTrigger(event);
+            throw TableTriggers.changedByTrigger(event);
         }
         return true;
     }

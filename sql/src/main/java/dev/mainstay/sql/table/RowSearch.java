@@ -140,7 +140,7 @@ final class RowSearch {
     private static int usableParts(IndexKeys keys, Map<Integer, @Nullable Object> wanted) {
         var parts = keys.index().parts();
         int count = 0;
-        while (count < parts.size() && wanted.containsKey(parts.get(count).column())) {
+        while (count < keys.prefixColumns() && wanted.containsKey(parts.get(count).column())) {
             count++;
         }
         return count;

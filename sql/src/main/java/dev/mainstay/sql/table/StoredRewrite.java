@@ -169,6 +169,12 @@ public final class StoredRewrite implements TableRewrite {
                     return layout.decode(rowKey, row.value(), row.offset(), transaction);
                 });
             }
+            if (index.isExclusion()) {
+                var check =
+                        new ExclusionCheck(
+                                layout, entries, execution, tables.foreignKeys(execution));
+                forEach(table, false, entries::reads, execution, check::checkExisting);
+            }
         }
     }
 
@@ -204,9 +210,10 @@ public final class StoredRewrite implements TableRewrite {
                         if (isSame[0] && entries.covers(row)) {
                             @Nullable Object[] values = entries.values(row);
                             isSame[0] =
-                                    Arrays.equals(
-                                            entries.keys().entry(values, key).key(),
-                                            otherKeys.entry(values, key).key());
+                                    index.isBtree()
+                                            && Arrays.equals(
+                                                    entries.keys().entry(values, key).key(),
+                                                    otherKeys.entry(values, key).key());
                         }
                     });
             return isSame[0];

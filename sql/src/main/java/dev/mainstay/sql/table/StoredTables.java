@@ -53,6 +53,9 @@ public final class StoredTables implements TableAccess {
         var source = beginScan(plan.table(), plan.index(), execution);
         var counts = numbers.counts(execution.transaction().databaseOid()).of(plan.index().oid());
         counts.add(Kind.SCANS);
+        if (!plan.index().isBtree()) {
+            return new TokenScan(plan, source, execution, counts);
+        }
         var bitmap = plan.entries().bitmap();
         return new IndexScan(
                 plan, source, execution, counts, bitmap == null ? null : scan(bitmap, execution));

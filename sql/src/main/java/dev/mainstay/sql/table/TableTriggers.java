@@ -87,7 +87,7 @@ final class TableTriggers {
     /// itself.
     void checkSelfModified(byte[] key) {
         if (statementState.written.findTag(key, SpillMap.NEWEST) == SpillMap.NO_TAG) {
-            throw TableWriter.changedByTrigger(TriggerEvent.UPDATE);
+            throw TableTriggers.changedByTrigger(TriggerEvent.UPDATE);
         }
     }
 
@@ -392,5 +392,17 @@ final class TableTriggers {
                 queue(trigger, event, call, statementState.ends.get(event));
             }
         }
+    }
+
+    static SqlException changedByTrigger(TriggerEvent event) {
+        return new SqlException(
+                        SqlState.TRIGGERED_DATA_CHANGE_VIOLATION,
+                        "tuple to be "
+                                + (event == TriggerEvent.UPDATE ? "updated" : "deleted")
+                                + " was already modified by an operation triggered by the"
+                                + " current command")
+                .withHint(
+                        "Consider using an AFTER trigger instead of a BEFORE trigger to"
+                                + " propagate changes to other rows.");
     }
 }

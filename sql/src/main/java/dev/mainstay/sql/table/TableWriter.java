@@ -2,7 +2,6 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.TriggerEvent;
@@ -42,7 +41,7 @@ final class TableWriter {
 
     private final @Nullable IndexEntryBuilder primary;
     private final List<IndexEntryBuilder> entries = new ArrayList<>();
-    private final List<InvalidIndex> invalid = new ArrayList<>(0);
+    private final List<IndexWriter> others = new ArrayList<>(0);
     private final Evaluator[] generated;
     private final int[] generatedColumns;
     private final List<Check> checks = new ArrayList<>();
@@ -80,10 +79,15 @@ final class TableWriter {
                         : new IndexEntryBuilder(layout.primary(), rules, execution);
         for (var keys : layout.secondary()) {
             var builder = new IndexEntryBuilder(keys, rules, execution);
-            if (keys.index().isValid() || keys.index().isDeferrable()) {
+            if (keys.tokens() != null) {
+                others.add(new TokenIndexWriter(builder, transaction));
+            } else if (keys.index().isValid() || keys.index().isDeferrable()) {
                 entries.add(builder);
             } else {
-                invalid.add(new InvalidIndex(layout, builder, execution));
+                others.add(new InvalidIndex(layout, builder, execution));
+            }
+            if (keys.index().isExclusion()) {
+                others.add(new ExclusionCheck(layout, builder, execution, foreignKeys));
             }
         }
         generated = new Evaluator[rules.generated().size()];
@@ -133,7 +137,7 @@ final class TableWriter {
             @Nullable Object @Nullable [] now) {
         boolean isWanted = fireBeforeChange(event, before, now);
         if (isWanted && transaction.hasJustWritten(key)) {
-            throw changedByTrigger(event);
+            throw TableTriggers.changedByTrigger(event);
         }
         return isWanted;
     }
@@ -150,18 +154,6 @@ final class TableWriter {
             now[generatedColumns[i] - 1] = null;
         }
         return triggers.fireBeforeRow(event, before, now);
-    }
-
-    static SqlException changedByTrigger(TriggerEvent event) {
-        return new SqlException(
-                        SqlState.TRIGGERED_DATA_CHANGE_VIOLATION,
-                        "tuple to be "
-                                + (event == TriggerEvent.UPDATE ? "updated" : "deleted")
-                                + " was already modified by an operation triggered by the"
-                                + " current command")
-                .withHint(
-                        "Consider using an AFTER trigger instead of a BEFORE trigger to"
-                                + " propagate changes to other rows.");
     }
 
     /// Computes the generated columns, and checks the NOT NULL and CHECK constraints.
@@ -219,7 +211,7 @@ final class TableWriter {
     /// Inserts a row that has passed [#complete].
     void insert(@Nullable Object[] row) {
         var key = storeNewRow(row);
-        for (var index : invalid) {
+        for (var index : others) {
             index.insert(key, row);
         }
         check(CheckKind.VIEW, row);
@@ -247,7 +239,7 @@ final class TableWriter {
     /// Makes [#insert] skip the secondary indexes, which the caller builds afterwards.
     void skipIndexes() {
         entries.clear();
-        invalid.clear();
+        others.clear();
     }
 
     private byte[] nextNumberedKey() {
@@ -377,7 +369,7 @@ final class TableWriter {
                 continue;
             }
             if (builder.keys().index().isDeferrable()) {
-                throw deferrable.noArbiter(builder.keys().index());
+                throw violations.noArbiter(builder.keys().index());
             }
             @Nullable Object[] values = builder.values(row);
             if (builder.keys().isUnique(values)) {
@@ -387,7 +379,7 @@ final class TableWriter {
                 }
             }
         }
-        for (var index : invalid) {
+        for (var index : others) {
             var clash = index.findConflict(row, indexes, lock);
             if (clash != null) {
                 return clash;
@@ -426,7 +418,7 @@ final class TableWriter {
                 replace(builder, key, before, newKey, now);
             }
         }
-        for (var index : invalid) {
+        for (var index : others) {
             index.update(key, before, newKey, now);
         }
         check(CheckKind.VIEW, now);
@@ -487,7 +479,7 @@ final class TableWriter {
                 transaction.delete(builder.keys().entry(builder.values(row), key).key());
             }
         }
-        for (var index : invalid) {
+        for (var index : others) {
             index.delete(key, row);
         }
         foreignKeys.deleted(layout, row);

@@ -8,6 +8,8 @@
 /// - Values outside their rows: [LargeValues], [LargeValueWriter].
 /// - Scans: [ScanSource], [TableScan], [IndexScan], [IndexSeeks], [IndexRange], [ScanProjection],
 ///   [EntryProjection], [RowBitmap], [TidScan].
+/// - GIN, GiST, hash and BRIN: [TokenScan], [FoundRows], [TokenIndexWriter], [IndexWriter],
+///   [ExclusionCheck].
 /// - Row locks: [LockedRows], [RowLock], [RecheckRun], [PrefetchedRows].
 /// - Writes: [ModifiedRows], [MergedRows], [ViewRows], [ConflictAction], and below them
 ///   [TableWriter].

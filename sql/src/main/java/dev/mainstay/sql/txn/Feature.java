@@ -61,6 +61,9 @@ public enum Feature {
     /// The rows of dropped, truncated and rewritten tables are kept as long as other history.
     RETAINED_RANGES(3, "keeping the rows of dropped tables"),
 
+    /// Indexes of other methods than btree, and exclusion constraints.
+    INDEX_METHODS(3, "this index method or an exclusion constraint"),
+
     /// The extensions that bring more than functions, such as `citext`.
     EXTENSION_OBJECTS(3, "this extension"),
 

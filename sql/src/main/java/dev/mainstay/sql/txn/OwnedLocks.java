@@ -130,6 +130,16 @@ final class OwnedLocks {
         });
     }
 
+    /// Tries to take locks without waiting. Returns false if it has taken only some.
+    boolean takeFree(List<LockRequest> requests) {
+        return atLeader(present -> {
+            checkKept(true);
+            var taken = present.takeFree(requests);
+            record(present, taken);
+            return taken.size() == requests.size();
+        });
+    }
+
     /// Records granted locks. A grant from a leader that has been lost since does not count,
     /// because a reclaim may have missed it.
     private void record(LockOwner granter, List<LockRequest> requests) {

@@ -4,6 +4,9 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -66,6 +69,35 @@ public final class WriterLocks {
     public boolean lockNewest(byte[] key, LockWait wait) {
         transaction.checkCancelled();
         return locks.take(new LockRequest(Key.wrap(key), RowLockMode.UPDATE.mode()), wait);
+    }
+
+    /// A lock on a key that is never stored.
+    @SuppressWarnings("ArrayRecordComponent") // never compared or changed
+    public record Wanted(byte[] key, RowLockMode mode) {}
+
+    /// Takes locks, with one round trip to a remote leader if they are free. Otherwise it waits for
+    /// them in their order or, with [LockWait#NEVER], takes none. Returns an action that releases
+    /// the locks which were not held before.
+    public Runnable lockAll(List<Wanted> wanted, LockWait wait) {
+        transaction.checkCancelled();
+        transaction.awaitPipelinedLocks();
+        var before = new HashMap<Key, Integer>();
+        var requests = new ArrayList<LockRequest>();
+        for (var one : wanted) {
+            var request = new LockRequest(Key.wrap(one.key), one.mode.mode());
+            int modes = locks.modes(request.key());
+            if (!request.isIncludedIn(modes)) {
+                before.put(request.key(), modes);
+                requests.add(request);
+            }
+        }
+        if (!requests.isEmpty() && !locks.takeFree(requests)) {
+            locks.reduce(before);
+            if (wait == LockWait.BLOCK) {
+                requests.forEach(request -> locks.take(request, wait));
+            }
+        }
+        return () -> locks.reduce(before);
     }
 
     /// Whether locks are granted by another node.

@@ -10,6 +10,8 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -64,6 +66,21 @@ final class RemoteLockOwner implements LockOwner {
         }
         visibility.await(revision);
         return true;
+    }
+
+    @Override
+    public List<LockRequest> takeFree(List<LockRequest> requests) {
+        var taken = new ArrayList<LockRequest>();
+        long newest = 0;
+        for (var sent : requests.stream().map(request -> begin(request, false, 0)).toList()) {
+            long revision = revision(sent);
+            if (revision >= 0) {
+                taken.add(sent.request);
+                newest = Math.max(newest, revision);
+            }
+        }
+        visibility.await(newest);
+        return taken;
     }
 
     private Sent begin(LockRequest request, boolean isWaiting, long timeoutNanos) {

@@ -56,6 +56,14 @@ final class IndexConditions {
             case IndexCondition.NullTest c ->
                     add(key(place), "IS", c.isNot() ? "NOT NULL" : "NULL");
             case IndexCondition.Prefix c -> addPrefix(key(place), c);
+            case IndexCondition.Search c -> {
+                if (c.operand() == null) {
+                    add(key(c.position()), "IS", "NULL");
+                } else {
+                    var value = values.of(c.operand().value());
+                    add(key(c.position()), c.operator(), c.isAny() ? "ANY (" + value + ")" : value);
+                }
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package dev.mainstay.sql.plan.tree;
 import dev.mainstay.sql.query.Expr;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// A condition on an index column, which a scan turns into a range of keys. Its values use only
 /// parameters and constants, and are computed when the scan starts. PostgreSQL's `ScanKey`.
@@ -61,6 +62,13 @@ public sealed interface IndexCondition {
     /// @param isPadded whether the column is a `char(n)`, whose keys lack trailing blanks
     record Prefix(PatternSyntax syntax, Expr pattern, boolean isPadded) implements IndexCondition {}
 
+    /// `column operator value` for any column of an index that is no btree. A scan has all such
+    /// conditions as its keys.
+    ///
+    /// @param operand null for IS NULL
+    record Search(int position, String operator, @Nullable Operand operand, boolean isAny)
+            implements IndexCondition {}
+
     enum PatternSyntax {
         LIKE,
         ILIKE,
@@ -77,6 +85,7 @@ public sealed interface IndexCondition {
             case Comparison c -> List.of(c.operand().value());
             case RowComparison c -> c.operands().stream().map(Operand::value).toList();
             case NullTest _ -> List.of();
+            case Search c -> c.operand() == null ? List.of() : List.of(c.operand().value());
             case Prefix c -> List.of(c.pattern());
         };
     }
@@ -88,6 +97,11 @@ public sealed interface IndexCondition {
                     new RowComparison(
                             c.strategy(), c.operands().stream().map(one -> one.map(by)).toList());
             case NullTest _ -> this;
+            case Search c ->
+                    c.operand() == null
+                            ? c
+                            : new Search(
+                                    c.position(), c.operator(), c.operand().map(by), c.isAny());
             case Prefix c -> new Prefix(c.syntax(), by.apply(c.pattern()), c.isPadded());
         };
     }

@@ -10,6 +10,7 @@ import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.service.StoredSqlDisplay;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /// `pg_get_constraintdef`: a constraint as ALTER TABLE … ADD CONSTRAINT would write it.
@@ -30,6 +31,15 @@ record ConstraintDefinition(CatalogView catalog, StoredSqlDisplay texts, boolean
     }
 
     private String body(Relation table, Constraint constraint) {
+        if (constraint.kind() == ConstraintKind.EXCLUSION) {
+            return new IndexDefinition(
+                            catalog,
+                            texts,
+                            table,
+                            Objects.requireNonNull(table.index(constraint.index())),
+                            isPretty)
+                    .exclusion();
+        }
         var columns = columns(table, constraint.columns());
         var foreign = constraint.foreign();
         if (foreign != null) {

@@ -2,13 +2,14 @@ package dev.mainstay.sql.system.function;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
-import dev.mainstay.sql.seed.Seed;
+import dev.mainstay.sql.function.OperatorCatalog;
+import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.service.StoredSqlDisplay;
 import dev.mainstay.sql.type.IdentifierQuoting;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -20,17 +21,6 @@ record IndexDefinition(
         Relation table,
         Index index,
         boolean isPretty) {
-
-    /// The operator classes that must be named, because they are no type's default.
-    private static final Map<Integer, String> NAMED_CLASSES = new HashMap<>();
-
-    static {
-        for (var row : Seed.of("pg_opclass").rows()) {
-            if (!row.isTrue("opcdefault")) {
-                NAMED_CLASSES.put(row.oid("oid"), row.text("opcname"));
-            }
-        }
-    }
 
     /// Returns one column without its options, or an empty text if there is no such column.
     @Nullable String column(int number) {
@@ -60,13 +50,23 @@ record IndexDefinition(
                         : VisibleNames.schema(catalog, table.namespace())
                                 + "."
                                 + IdentifierQuoting.quote(table.name()));
-        text.append(" USING btree (");
-        var separator = "";
-        for (var part : index.parts()) {
-            text.append(separator).append(key(part)).append(attributes(part));
-            separator = ", ";
+        return text.append(' ').append(body(false)).toString();
+    }
+
+    /// Returns the definition of the exclusion constraint that the index enforces.
+    String exclusion() {
+        return "EXCLUDE " + body(true);
+    }
+
+    private String body(boolean isOfConstraint) {
+        var text = new StringBuilder("USING ").append(index.method()).append(" (");
+        for (int i = 0; i < index.parts().size(); i++) {
+            text.append(i == 0 ? "" : ", ").append(key(index.parts().get(i))).append(attributes(i));
+            if (isOfConstraint) {
+                text.append(" WITH ").append(operator(index.exclusionOperators().get(i)));
+            }
         }
-        separator = ") INCLUDE (";
+        var separator = ") INCLUDE (";
         for (int included : index.included()) {
             text.append(separator).append(IdentifierQuoting.quote(table.column(included).name()));
             separator = ", ";
@@ -80,12 +80,31 @@ record IndexDefinition(
         }
         var predicate = index.predicate();
         if (predicate != null) {
-            text.append(" WHERE ").append(texts.expression(predicate, table, isPretty));
+            var condition = texts.expression(predicate, table, isPretty);
+            text.append(" WHERE ").append(isOfConstraint ? "(" + condition + ")" : condition);
         }
         return text.toString();
     }
 
-    private String attributes(Part part) {
+    private String operator(int oid) {
+        var operator = OperatorCatalog.get(catalog, oid);
+        return OperatorCatalog.isVisible(catalog, operator)
+                ? operator.name()
+                : "OPERATOR(%s.%s)"
+                        .formatted(
+                                VisibleNames.schema(catalog, operator.namespace()),
+                                operator.name());
+    }
+
+    private String operatorClass(OperatorClass known) {
+        int namespace = known.namespace(catalog);
+        return ExtensionMembers.isOnPath(known.oid(), catalog)
+                ? known.name()
+                : VisibleNames.schema(catalog, namespace) + "." + known.name();
+    }
+
+    private String attributes(int position) {
+        var part = index.parts().get(position);
         var text = new StringBuilder();
         int own =
                 part.column() == 0
@@ -94,9 +113,19 @@ record IndexDefinition(
         if (part.collation() != 0 && part.collation() != own) {
             text.append(" COLLATE ").append(CollationCatalog.of(catalog).name(part.collation()));
         }
-        var named = NAMED_CLASSES.get(part.operatorClass());
-        if (named != null) {
-            text.append(' ').append(named);
+        var options =
+                index.classOptions().isEmpty()
+                        ? Map.<String, String>of()
+                        : index.classOptions().get(position);
+        var known = OperatorClass.find(part.operatorClass());
+        if (known != null
+                && (!options.isEmpty()
+                        || !known.equals(
+                                OperatorClass.findDefault(known.method(), part.type(), catalog)))) {
+            text.append(' ').append(operatorClass(known));
+        }
+        if (!options.isEmpty()) {
+            text.append(" (").append(VisibleNames.options(options)).append(')');
         }
         if (part.isDescending()) {
             text.append(part.areNullsFirst() ? " DESC" : " DESC NULLS LAST");

@@ -37,7 +37,11 @@ final class VisibleNames {
 
     static String options(Map<String, String> options) {
         return options.entrySet().stream()
-                .map(option -> option.getKey() + "='" + option.getValue() + "'")
+                .map(option -> option.getKey() + "=" + optionValue(option.getValue()))
                 .collect(Collectors.joining(", "));
+    }
+
+    private static String optionValue(String value) {
+        return IdentifierQuoting.quote(value).equals(value) ? value : "'" + value + "'";
     }
 }

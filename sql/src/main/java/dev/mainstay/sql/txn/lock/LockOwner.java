@@ -3,6 +3,7 @@ package dev.mainstay.sql.txn.lock;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.io.Serial;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,11 @@ public interface LockOwner {
     /// would save no round trip.
     default boolean takePipelined(LockRequest request, long timeoutNanos) {
         return false;
+    }
+
+    /// Tries to take locks without waiting, in one round trip. Returns those that it has taken.
+    default List<LockRequest> takeFree(List<LockRequest> requests) {
+        return requests.stream().takeWhile(request -> take(request, false, 0)).toList();
     }
 
     /// Waits for all locks that [#takePipelined] requested.

@@ -1,0 +1,258 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.CollatedOperators;
+import dev.mainstay.sql.index.ExclusionLocks;
+import dev.mainstay.sql.index.TokenBytes;
+import dev.mainstay.sql.index.TokenIndex;
+import dev.mainstay.sql.index.TokenQuery;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OperatorForm;
+import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.RowLockMode;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.WriterLocks;
+import dev.mainstay.sql.type.Oids;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Enforces one exclusion constraint. Belongs to one statement's thread.
+///
+/// A row is compared with the newest committed rows and with those of its own transaction, under
+/// the locks of [ExclusionLocks]. Every transaction that adds or moves a conflicting row needs one
+/// of these locks until it has committed. So the constraint holds at every isolation level, and
+/// rests on locks as a foreign key does.
+final class ExclusionCheck implements IndexWriter {
+
+    private final TableLayout layout;
+    private final IndexEntryBuilder builder;
+    private final Relation.Index index;
+    private final Execution execution;
+    private final Transaction transaction;
+    private final ForeignKeyChecks queue;
+    private final ConstraintViolations violations;
+    private final ExclusionLocks locks;
+    private final Evaluator[] operators;
+
+    /// A stored row, and its values in the index.
+    @SuppressWarnings("ArrayRecordComponent") // never compared or changed
+    private record Conflict(byte[] key, @Nullable Object[] values) {}
+
+    ExclusionCheck(
+            TableLayout layout,
+            IndexEntryBuilder builder,
+            Execution execution,
+            ForeignKeyChecks queue) {
+        this.layout = layout;
+        this.builder = builder;
+        this.execution = execution;
+        this.queue = queue;
+        index = builder.keys().index();
+        transaction = execution.transaction();
+        violations = new ConstraintViolations(layout, execution);
+        locks = new ExclusionLocks(index, execution::type);
+        operators = new Evaluator[index.parts().size()];
+        for (int i = 0; i < operators.length; i++) {
+            int type = index.parts().get(i).type();
+            var operator =
+                    BuiltInOperators.get(
+                            CollatedOperators.of(
+                                    index.exclusionOperators().get(i),
+                                    index.parts().get(i).collator()));
+            List<Expr> both = List.of(new Expr.Slot(0, i, type, -1), new Expr.Slot(1, i, type, -1));
+            operators[i] =
+                    Evaluators.compile(
+                            new Expr.OperatorCall(
+                                    OperatorForm.PLAIN,
+                                    operator.oid(),
+                                    operator.function(),
+                                    Oids.BOOL,
+                                    both,
+                                    0),
+                            execution);
+        }
+    }
+
+    /// Returns a row's values in the index, or null if the row can conflict with no other.
+    private @Nullable Object @Nullable [] values(@Nullable Object[] row) {
+        @Nullable Object @Nullable [] values = builder.covers(row) ? builder.values(row) : null;
+        return values == null || Arrays.asList(values).contains(null) ? null : values;
+    }
+
+    private @Nullable Object @Nullable [] newestValues(byte[] key) {
+        var stored = transaction.getNewest(key);
+        return stored == null
+                ? null
+                : values(layout.decode(key, stored.value(), stored.offset(), transaction));
+    }
+
+    @Override
+    public void insert(byte[] key, @Nullable Object[] row) {
+        @Nullable Object @Nullable [] values = values(row);
+        if (values == null) {
+            return;
+        }
+        if (!index.isDeferrable()) {
+            check(key, values);
+            return;
+        }
+        // The first writer keeps its place: the check of a later writer waits for these locks.
+        var _ = lock(values, LockWait.NEVER);
+        var constraint = DeferrableKeys.constraint(layout.table(), index);
+        var identity =
+                new EventQueue.Identity(EventQueue.Kind.UNIQUE_CHECK, constraint.oid(), layout);
+        var action =
+                new EventQueue.Action(
+                        identity,
+                        queued -> checkStored((byte[]) Objects.requireNonNull(queued[0])));
+        queue.queueCheck(constraint, layout.table().oid(), action, new Object[] {key});
+    }
+
+    @Override
+    public void update(
+            byte[] key, @Nullable Object[] before, byte[] newKey, @Nullable Object[] now) {
+        // A row that moves needs the locks too, or a concurrent check could miss it at both keys.
+        if (!Arrays.equals(key, newKey) || !builder.hasSameInputs(before, now)) {
+            insert(newKey, now);
+        }
+    }
+
+    @Override
+    public void delete(byte[] key, @Nullable Object[] row) {}
+
+    @Override
+    public byte @Nullable [] findConflict(
+            @Nullable Object[] row, List<Integer> arbiters, @Nullable RowLockMode lock) {
+        if (!arbiters.isEmpty() && !arbiters.contains(index.oid())) {
+            return null;
+        }
+        if (index.isDeferrable()) {
+            throw violations.noArbiter(index);
+        }
+        @Nullable Object @Nullable [] values = values(row);
+        var conflict = values == null ? null : findOrLock(null, values);
+        return conflict == null ? null : conflict.key;
+    }
+
+    private void checkStored(byte[] key) {
+        @Nullable Object @Nullable [] values = newestValues(key);
+        if (values != null) {
+            check(key, values);
+        }
+    }
+
+    private void check(byte[] key, @Nullable Object[] values) {
+        var conflict = findOrLock(key, values);
+        if (conflict != null) {
+            throw transaction
+                    .writerLocks()
+                    .inOrder(violations.excluded(index, values, conflict.values, false));
+        }
+    }
+
+    /// Checks a row of a table that nobody else can write, when the index is built.
+    void checkExisting(byte[] key, @Nullable Object[] row) {
+        @Nullable Object @Nullable [] values = values(row);
+        var conflict = values == null ? null : find(key, values);
+        if (values != null && conflict != null) {
+            throw violations.excluded(index, values, conflict.values, true);
+        }
+    }
+
+    /// Returns a conflicting row other than `own`. If there is none, keeps the locks of the values
+    /// and returns null. Waits for the open writer of a conflicting row, which may remove the
+    /// conflict.
+    private @Nullable Conflict findOrLock(byte @Nullable [] own, @Nullable Object[] values) {
+        while (true) {
+            var unlock = lock(values, LockWait.BLOCK);
+            var conflict = find(own, values);
+            if (conflict == null) {
+                return null;
+            }
+            // That writer may need the same locks.
+            unlock.run();
+            transaction.writerLocks().awaitOwnerOfKey(conflict.key, RowLockMode.EXISTENCE);
+            conflict = conflict(conflict.key, values);
+            if (conflict != null) {
+                return conflict;
+            }
+        }
+    }
+
+    private Runnable lock(@Nullable Object[] values, LockWait wait) {
+        var prefix = TableLayout.prefix(index.storage());
+        var wanted = new ArrayList<WriterLocks.Wanted>();
+        if (!transaction.isPrivate(prefix)) {
+            for (var lock : locks.of(values)) {
+                wanted.add(
+                        new WriterLocks.Wanted(
+                                TokenBytes.concat(prefix, lock.key()),
+                                lock.isExclusive() ? RowLockMode.UPDATE : RowLockMode.KEY_SHARE));
+            }
+        }
+        return transaction.writerLocks().lockAll(wanted, wait);
+    }
+
+    private @Nullable Conflict find(byte @Nullable [] own, @Nullable Object[] values) {
+        try (var rows =
+                new FoundRows(
+                        layout,
+                        index,
+                        query(values),
+                        transaction::scanNewest,
+                        false,
+                        transaction)) {
+            for (var key = rows.next(); key != null; key = rows.next()) {
+                execution.checkCancelled();
+                var conflict = Arrays.equals(key, own) ? null : conflict(key, values);
+                if (conflict != null) {
+                    return conflict;
+                }
+            }
+            return null;
+        }
+    }
+
+    private TokenQuery query(@Nullable Object[] values) {
+        var tokens = builder.keys().tokens();
+        if (!index.isValid()) {
+            return TokenQuery.all();
+        }
+        if (tokens == null) {
+            // A btree's only commutative operator is equality.
+            var prefix =
+                    builder.keys().prefix(new KeyBuilder(), values, values.length).toByteArray();
+            return new TokenQuery.Token(TableLayout.suffix(prefix));
+        }
+        var terms = new ArrayList<TokenIndex.Term>();
+        for (int i = 0; i < values.length; i++) {
+            var operator = BuiltInOperators.get(index.exclusionOperators().get(i)).name();
+            terms.add(
+                    new TokenIndex.Term(
+                            i,
+                            tokens.query(i, operator, values[i], TokenScan.settings(execution))));
+        }
+        return tokens.query(terms);
+    }
+
+    private @Nullable Conflict conflict(byte[] key, @Nullable Object[] values) {
+        @Nullable Object @Nullable [] others = newestValues(key);
+        if (others == null) {
+            return null;
+        }
+        for (var operator : operators) {
+            if (!operator.isTrue(others, values)) {
+                return null;
+            }
+        }
+        return new Conflict(key, others);
+    }
+}

@@ -1,0 +1,157 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.index.TokenIndex;
+import dev.mainstay.sql.index.TokenQuery;
+import dev.mainstay.sql.plan.IndexBoundValues;
+import dev.mainstay.sql.plan.tree.IndexCondition;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.service.TableActivity;
+import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.type.PgArray;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Reads rows through an index of tokens, in the order of their keys. The plan's filter rechecks
+/// every condition. PostgreSQL's counterparts are the bitmap index scan and the bitmap heap scan.
+final class TokenScan implements Rows {
+
+    private final Plan.IndexScan plan;
+    private final ScanSource source;
+    private final Execution execution;
+    private final TableCounts.Counts counts;
+    private final TokenIndex tokens;
+    private final ScanProjection shape;
+    private final Evaluator filter;
+    private final List<Evaluator[]> operands = new ArrayList<>();
+    private @Nullable FoundRows found;
+
+    /// Rows that were read and are not yet in `counts`.
+    private long read;
+
+    TokenScan(
+            Plan.IndexScan plan,
+            ScanSource source,
+            Execution execution,
+            TableCounts.Counts counts) {
+        this.plan = plan;
+        this.source = source;
+        this.execution = execution;
+        this.counts = counts;
+        tokens = Objects.requireNonNull(source.layout().keys(plan.index().oid()).tokens());
+        shape = new ScanProjection(source, plan.columns(), plan.filter());
+        filter = Evaluators.condition(plan.filter(), execution);
+        plan.keys().forEach(key -> operands.add(Evaluators.compile(key.expressions(), execution)));
+    }
+
+    @Override
+    public @Nullable Object @Nullable [] next() {
+        if (found == null) {
+            var transaction = source.transaction();
+            boolean isTracked =
+                    transaction.isolation() == Isolation.SERIALIZABLE && !transaction.isReadOnly();
+            found =
+                    new FoundRows(
+                            source.layout(),
+                            plan.index(),
+                            query(),
+                            (from, to) -> source.scan(from, to, false),
+                            isTracked,
+                            transaction);
+        }
+        for (var key = found.next(); key != null; key = found.next()) {
+            execution.checkCancelled();
+            if (plan.entries().isIndexOnly()) {
+                // The scan supplies the bitmap of another one.
+                return new Object[] {key};
+            }
+            var cursor = found.row();
+            var stored = cursor == null ? source.get(key) : null;
+            @Nullable Object @Nullable [] row =
+                    cursor != null
+                            ? shape.of(cursor)
+                            : stored == null ? null : shape.of(key, stored);
+            read++;
+            if (row != null && filter.isTrue(row, Evaluator.NO_ROW)) {
+                return shape.complete(row);
+            }
+        }
+        return null;
+    }
+
+    private TokenQuery query() {
+        var terms = new ArrayList<TokenIndex.Term>();
+        for (int i = 0; i < operands.size(); i++) {
+            var search = (IndexCondition.Search) plan.keys().get(i);
+            var operand = search.operand();
+            if (operand == null) {
+                terms.add(new TokenIndex.Term(search.position(), TokenIndex.nulls()));
+                continue;
+            }
+            var value = operands.get(i)[0].value(Evaluator.NO_ROW, Evaluator.NO_ROW);
+            var choices = new ArrayList<TokenQuery>();
+            for (var one :
+                    search.isAny() && value != null
+                            ? ((PgArray) value).elements()
+                            : new @Nullable Object[] {value}) {
+                Interrupts.check();
+                choices.add(query(search, operand, one));
+            }
+            terms.add(new TokenIndex.Term(search.position(), TokenQuery.or(choices)));
+        }
+        return tokens.query(terms);
+    }
+
+    private TokenQuery query(
+            IndexCondition.Search search, IndexCondition.Operand operand, @Nullable Object value) {
+        int position = search.position();
+        var operator = search.operator();
+        var settings = settings(execution);
+        if (value == null || !tokens.isScalar(position) || operand.type() == operand.columnType()) {
+            return tokens.query(position, operator, value, settings);
+        }
+        // The column's nearest values may themselves satisfy a strict comparison.
+        var zone = execution.env().formats().timeZone();
+        var lower =
+                IndexBoundValues.nearest(value, operand.type(), operand.columnType(), true, zone);
+        var upper =
+                IndexBoundValues.nearest(value, operand.type(), operand.columnType(), false, zone);
+        var from = tokens.query(position, ">=", lower.value(), settings);
+        var to = tokens.query(position, "<=", upper.value(), settings);
+        return switch (operator) {
+            case "<", "<=" -> to;
+            case ">", ">=" -> from;
+            case "=" ->
+                    lower.value().equals(upper.value())
+                            ? tokens.query(position, "=", lower.value(), settings)
+                            : TokenQuery.and(List.of(from, to));
+            default -> TokenQuery.all();
+        };
+    }
+
+    static ToDoubleFunction<String> settings(Execution execution) {
+        return name -> Double.parseDouble(String.valueOf(execution.env().setting(name)));
+    }
+
+    @Override
+    public void rewind() {
+        close();
+    }
+
+    @Override
+    public void close() {
+        counts.add(TableActivity.Kind.FETCHED, read);
+        read = 0;
+        if (found != null) {
+            found.close();
+            found = null;
+        }
+    }
+}
