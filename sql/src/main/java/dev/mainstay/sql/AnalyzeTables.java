@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.Notice;
@@ -195,7 +196,7 @@ final class AnalyzeTables {
         var layout = new TableLayout(table, oid -> Objects.requireNonNull(catalog.type(oid)));
         var statistics =
                 RowSampler.statistics(
-                        transactions.store(), transaction.snapshots().view(), layout, now);
+                        transactions.store(), transaction.snapshots().view(), layout, catalog, now);
         return statistics.with(expressions(transactions, transaction, table, catalog, true));
     }
 
@@ -273,7 +274,9 @@ final class AnalyzeTables {
         var columns = table.columns().stream().filter(column -> !column.isDropped()).toList();
         int[] attributes = columns.stream().mapToInt(Relation.Column::number).toArray();
         var types = new ArrayList<PgType>(attributes.length);
-        columns.forEach(column -> types.add(type(column.type())));
+        var collations = CollationCatalog.of(work.env().catalog());
+        columns.forEach(
+                column -> types.add(collations.collator(column).applyTo(type(column.type()))));
         var sample = new TableSample(types, attributes);
         var scan = new Plan.SeqScan(table, table.name(), attributes, null, NO_COST);
         var statement =

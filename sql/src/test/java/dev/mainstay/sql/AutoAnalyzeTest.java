@@ -11,6 +11,7 @@ import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.table.RowSampler;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.List;
@@ -127,7 +128,13 @@ class AutoAnalyzeTest {
         try (var view = first.open()) {
             var found =
                     RowSampler.statistics(
-                            first, view, new TableLayout(table, Types::get), 0, 100, 300);
+                            first,
+                            view,
+                            new TableLayout(table, Types::get),
+                            _ -> Collator.C,
+                            0,
+                            100,
+                            300);
             assertThat(found.rows()).isBetween(7_000L, 9_000L);
             assertThat(found.columns().get(1).frequencies())
                     .hasSize(2)

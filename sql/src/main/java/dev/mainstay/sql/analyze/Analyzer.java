@@ -127,14 +127,16 @@ public final class Analyzer {
     /// Analyzes a condition of a policy. It becomes the WHERE of a query whose entry 1 is the
     /// table, without counting as a use of the table.
     public Query policyCondition(Expression written, Relation table) {
-        return guarded(() -> StoredExpressionAnalyzer.policyCondition(analysis, table, written));
+        return guarded(
+                () -> collated(StoredExpressionAnalyzer.policyCondition(analysis, table, written)));
     }
 
     /// Does the same as [#policyCondition] for SQL that is stored in the catalog.
     public Query readPolicyCondition(String sql, Relation table) {
         return guarded(() ->
-                StoredExpressionAnalyzer.policyCondition(
-                        analysis.ofStoredText(), table, Parser.parseExpression(sql)));
+                collated(
+                        StoredExpressionAnalyzer.policyCondition(
+                                analysis.ofStoredText(), table, Parser.parseExpression(sql))));
     }
 
     /// Returns true if an assignment can convert type `from` to type `to`.

@@ -159,6 +159,19 @@ final class Coercions {
         int source = expression.type();
         var path = CoercionPath.find(types, target, source, mode.context());
         if (path.method() == CoercionPath.Method.RELABEL) {
+            int sourceBase = types.base(source);
+            if (sourceBase != source
+                    && sourceBase != types.base(target)
+                    && (sourceBase == Oids.CITEXT || target == Oids.CITEXT)) {
+                // The planner takes a cast from a domain for one that keeps the order, so the cast
+                // that changes it is a second one.
+                return convert(
+                        new Expr.Relabel(
+                                expression, sourceBase, -1, Form.IMPLICIT_CAST, mode.location()),
+                        target,
+                        typmod,
+                        mode);
+            }
             return types.base(target) == target
                     ? new Expr.Relabel(expression, target, -1, mode.form(), mode.location())
                     : toDomain(expression, 0, -1, target, mode);

@@ -140,12 +140,32 @@ final class OnConflictAnalyzer {
                     && index.isReady()
                     && (scope.analysis.catalog.isValidForWriters(index)
                             || isOfConstraint(relation, index))
+                    && hasCollations(scope, relation, index, infer.indexElems())
                     && plainColumns(scope, relation, index).equals(Set.copyOf(columns))) {
                 found.add(index.oid());
             }
         }
 
         return new Candidates(found, new Query.Inference(expressions, where));
+    }
+
+    /// Returns whether the index has a key for each element that names a collation.
+    private static boolean hasCollations(
+            QueryScope scope, Relation relation, Relation.Index index, List<IndexElem> elements) {
+        for (var element : elements) {
+            if (element.collation().isEmpty()) {
+                continue;
+            }
+            int collation = Collations.find(element.collation(), scope.analysis.catalog, 0);
+            var column = element.name() == null ? null : relation.column(element.name());
+            if (index.parts().stream()
+                    .noneMatch(part ->
+                            part.collation() == collation
+                                    && (column == null || part.column() == column.number()))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// A constraint's index is invalid only after a failed upgrade of its keys, and still enforced.

@@ -40,6 +40,7 @@ public sealed interface BlockStep {
             boolean isNotNull,
             @Nullable String value,
             @Nullable Cursor cursor,
+            List<String> collation,
             int line) {}
 
     /// `CURSOR (parameters) FOR query`.

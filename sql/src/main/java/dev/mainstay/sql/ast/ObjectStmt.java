@@ -297,4 +297,11 @@ public sealed interface ObjectStmt extends Statement {
 
     record AlterDatabaseSetStmt(String dbname, SessionStmt.VariableSetStmt setstmt)
             implements ObjectStmt {}
+
+    /// CREATE COLLATION; `FROM name` is the option `from`.
+    record CreateCollationStmt(List<String> name, List<DefElem> options, boolean ifNotExists)
+            implements ObjectStmt {}
+
+    /// ALTER COLLATION … REFRESH VERSION, or ALTER DATABASE … REFRESH COLLATION VERSION.
+    record RefreshCollationStmt(ObjectType objectType, List<String> name) implements ObjectStmt {}
 }

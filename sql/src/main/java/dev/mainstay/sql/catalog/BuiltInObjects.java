@@ -151,7 +151,16 @@ public final class BuiltInObjects {
         var locale = "C.UTF-8";
         list.add(
                 new PgDatabase(
-                        oid, name, SUPERUSER, isTemplate, oid != TEMPLATE0, -1, locale, locale));
+                        oid,
+                        name,
+                        SUPERUSER,
+                        isTemplate,
+                        oid != TEMPLATE0,
+                        -1,
+                        locale,
+                        locale,
+                        null,
+                        null));
         list.add(new Comment(CLASS_DATABASE, oid, 0, comment));
         if (isTemplate) {
             var grants =

@@ -40,6 +40,7 @@ public final class CatalogCodec {
             case Publication publication -> PublicationCodec.write(to, publication);
             case PublicationMember member -> PublicationCodec.write(to, member);
             case Subscription subscription -> SubscriptionCodec.write(to, subscription);
+            case Collation collation -> CollationCodec.write(to, collation);
             case UserType type -> type(to, type);
             case Namespace n -> to.number(n.oid()).text(n.name()).number(n.owner());
             case Role role -> role(to, role);
@@ -111,6 +112,7 @@ public final class CatalogCodec {
             case CatalogPrefix.PUBLICATION -> PublicationCodec.readPublication(from);
             case CatalogPrefix.PUBLICATION_MEMBER -> PublicationCodec.readMember(from);
             case CatalogPrefix.SUBSCRIPTION -> SubscriptionCodec.read(from);
+            case CatalogPrefix.COLLATION -> CollationCodec.read(from);
             case CatalogPrefix.TYPE -> type(from);
             case CatalogPrefix.SCHEMA -> new Namespace(from.number(), from.text(), from.number());
             case CatalogPrefix.ROLE -> role(from);
@@ -217,7 +219,10 @@ public final class CatalogCodec {
                 .flag(database.allowsConnections())
                 .number(database.connectionLimit())
                 .text(database.collate())
-                .text(database.ctype());
+                .text(database.ctype())
+                .since(Feature.COLLATIONS)
+                .optional(database.icuLocale())
+                .optional(database.collatorVersion());
     }
 
     private static PgDatabase database(CatalogFieldReader from) {
@@ -229,7 +234,9 @@ public final class CatalogCodec {
                 from.flag(),
                 from.number(),
                 from.text(),
-                from.text());
+                from.text(),
+                from.optional(),
+                from.optional());
     }
 
     private static void role(CatalogFieldWriter to, Role role) {

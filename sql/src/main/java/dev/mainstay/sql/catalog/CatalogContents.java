@@ -153,6 +153,8 @@ final class CatalogContents {
             case Comment _, Grants _, DefaultGrants _, RoleMembership _, RoleSettings _ -> {}
             case Publication _, PublicationMember _, Subscription _ -> {}
             case UserOperator _, UserCast _ -> {}
+
+            case Collation _ -> {}
             case TableStatistics _, Extension _, PgDatabase _ -> {}
         }
     }

@@ -6,6 +6,7 @@ import dev.mainstay.statemachine.mvcc.Key;
 public sealed interface CatalogObject
         permits CatalogView.Namespace,
                 CatalogView.Role,
+                Collation,
                 Comment,
                 DefaultGrants,
                 Extension,

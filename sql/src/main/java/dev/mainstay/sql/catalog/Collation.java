@@ -1,6 +1,8 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.type.Collator;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import dev.mainstay.statemachine.mvcc.Key;
 import org.jspecify.annotations.Nullable;
 
 /// A collation; a row of `pg_collation`.
@@ -20,7 +22,8 @@ public record Collation(
         int encoding,
         String locale,
         String ctype,
-        @Nullable String version) {
+        @Nullable String version)
+        implements CatalogObject {
 
     /// The oid of `pg_collation`.
     public static final int CLASS = 3456;
@@ -48,5 +51,48 @@ public record Collation(
         return provider == ICU
                 ? Collator.of(Collator.Kind.ICU, locale, isDeterministic)
                 : LibcLocales.collator(locale);
+    }
+
+    @Override
+    public Key key() {
+        return key(oid);
+    }
+
+    static Key key(int oid) {
+        return CatalogKeys.object(CatalogPrefix.COLLATION, oid);
+    }
+
+    public ObjectAddress address() {
+        return new ObjectAddress(CLASS, oid, 0);
+    }
+
+    public Collation with(int newNamespace, String newName, int newOwner) {
+        return new Collation(
+                oid,
+                newNamespace,
+                newName,
+                newOwner,
+                provider,
+                isDeterministic,
+                encoding,
+                locale,
+                ctype,
+                version);
+    }
+
+    /// Returns the collation with the version of this node's ICU.
+    public Collation refreshed() {
+        var actual = collator().version();
+        return new Collation(
+                oid,
+                namespace,
+                name,
+                owner,
+                provider,
+                isDeterministic,
+                encoding,
+                locale,
+                ctype,
+                actual.isEmpty() ? null : actual);
     }
 }

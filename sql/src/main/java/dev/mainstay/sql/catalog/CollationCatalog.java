@@ -8,6 +8,7 @@ import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.TextCodec;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,9 @@ public final class CollationCatalog {
     }
 
     public @Nullable Collation find(int oid) {
-        return PredefinedCollations.of(oid);
+        return Collation.isUserDefined(oid)
+                ? (Collation) catalog.object(Collation.key(oid))
+                : PredefinedCollations.of(oid);
     }
 
     /// Returns a collation, or throws 42704.
@@ -57,7 +60,20 @@ public final class CollationCatalog {
     }
 
     public @Nullable Collation find(int namespace, String name) {
-        return namespace == BuiltInObjects.PG_CATALOG ? PredefinedCollations.named(name) : null;
+        var predefined =
+                namespace == BuiltInObjects.PG_CATALOG ? PredefinedCollations.named(name) : null;
+        return predefined != null
+                ? predefined
+                : userDefined().stream()
+                        .filter(one -> one.namespace() == namespace && one.name().equals(name))
+                        .findAny()
+                        .orElse(null);
+    }
+
+    public List<Collation> userDefined() {
+        return catalog.objects(CatalogPrefix.COLLATION).stream()
+                .map(Collation.class::cast)
+                .toList();
     }
 
     /// Returns the first collation of this name in the schemas, or null.
@@ -111,7 +127,7 @@ public final class CollationCatalog {
         var known = ofDatabase;
         if (known == null) {
             var database = catalog.database(catalog.databaseOid());
-            known = database == null ? Collator.C : LibcLocales.collator(database.collate());
+            known = database == null ? Collator.C : database.collator();
             ofDatabase = known;
         }
         return known;

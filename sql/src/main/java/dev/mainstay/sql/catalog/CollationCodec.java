@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.type.Collator;
 
 /// Encodes and decodes collations, and the collators of index keys. Part of the disk format.
@@ -7,12 +8,12 @@ final class CollationCodec {
 
     private CollationCodec() {}
 
-    static void write(CatalogFieldWriter to, Collator collator) {
+    static void writeCollator(CatalogFieldWriter to, Collator collator) {
         to.text(collator.kind().name())
                 .text(collator.locale())
                 .flag(collator.isDeterministic())
                 .text(collator.version())
-                .list(collator.fields(), CollationCodec::write);
+                .list(collator.fields(), CollationCodec::writeCollator);
     }
 
     static Collator readCollator(CatalogFieldReader from) {
@@ -22,5 +23,33 @@ final class CollationCodec {
                 from.flag(),
                 from.text(),
                 from.list(CollationCodec::readCollator));
+    }
+
+    static void write(CatalogFieldWriter to, Collation collation) {
+        to.uses(Feature.COLLATIONS, true)
+                .number(collation.oid())
+                .number(collation.namespace())
+                .text(collation.name())
+                .number(collation.owner())
+                .letter(collation.provider())
+                .flag(collation.isDeterministic())
+                .number(collation.encoding())
+                .text(collation.locale())
+                .text(collation.ctype())
+                .optional(collation.version());
+    }
+
+    static Collation read(CatalogFieldReader from) {
+        return new Collation(
+                from.number(),
+                from.number(),
+                from.text(),
+                from.number(),
+                from.letter(),
+                from.flag(),
+                from.number(),
+                from.text(),
+                from.text(),
+                from.optional());
     }
 }

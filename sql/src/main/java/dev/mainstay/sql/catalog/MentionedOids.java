@@ -29,6 +29,7 @@ final class MentionedOids {
             case Relation relation -> found.add(relation);
             case UserType type -> {
                 found.add(type.oid(), type.namespace(), type.array(), type.base());
+                found.addCollation(type.collation());
                 type.checks().forEach(check -> found.add(check.oid()));
                 found.add(type.references());
             }
@@ -42,6 +43,8 @@ final class MentionedOids {
                             o.oid(), o.namespace(), o.left(), o.right(), o.result(), o.function());
             case UserCast cast ->
                     found.add(cast.oid(), cast.source(), cast.target(), cast.function());
+
+            case Collation collation -> found.add(collation.oid(), collation.namespace());
             case Publication publication -> found.add(publication.oid());
             case PublicationMember member -> {
                 found.add(member.oid(), member.publication(), member.object());
@@ -64,6 +67,7 @@ final class MentionedOids {
             if (Integer.compareUnsigned(column.type(), CatalogKeys.FIRST_OID) >= 0) {
                 add(column.type());
             }
+            addCollation(column.collation());
             if (column.defaultText() != null) {
                 add(DerivedOids.columnDefault(relation.oid(), column.number()));
             }
@@ -73,6 +77,9 @@ final class MentionedOids {
                 .flatMap(index -> index.parts().stream())
                 .filter(part -> ExtensionMembers.find(part.operatorClass()) != null)
                 .forEach(part -> add(part.operatorClass()));
+        for (var index : relation.indexes()) {
+            index.parts().forEach(part -> addCollation(part.collation()));
+        }
         for (var constraint : relation.constraints()) {
             var key = constraint.foreign();
             add(constraint.oid(), constraint.index(), key == null ? 0 : key.table());
@@ -112,6 +119,12 @@ final class MentionedOids {
     private void add(int... more) {
         for (int oid : more) {
             oids.add(oid);
+        }
+    }
+
+    private void addCollation(int oid) {
+        if (Collation.isUserDefined(oid)) {
+            add(oid);
         }
     }
 }

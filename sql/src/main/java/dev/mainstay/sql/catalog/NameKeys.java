@@ -25,6 +25,8 @@ final class NameKeys {
             case Namespace n -> Set.of(CatalogKeys.name(CatalogPrefix.SCHEMA, 0, n.name()));
             case Role r -> Set.of(CatalogKeys.name(CatalogPrefix.ROLE, 0, r.name()));
             case PgDatabase d -> Set.of(CatalogKeys.name(CatalogPrefix.DATABASE, 0, d.name()));
+            case Collation c ->
+                    Set.of(CatalogKeys.name(CatalogPrefix.COLLATION, c.namespace(), c.name()));
             case Publication p -> Set.of(CatalogKeys.name(CatalogPrefix.PUBLICATION, 0, p.name()));
             case Subscription s ->
                     Set.of(CatalogKeys.name(CatalogPrefix.SUBSCRIPTION, s.database(), s.name()));

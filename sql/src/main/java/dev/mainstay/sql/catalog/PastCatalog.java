@@ -157,6 +157,7 @@ public final class PastCatalog {
                     operator.with(operator.namespace(), todaysOwner(operator));
             case UserCast _ -> old;
             case Routine routine -> merge(routine, now instanceof Routine kept ? kept : null);
+            case Collation c -> c.with(c.namespace(), c.name(), todaysOwner(c));
             case Publication publication ->
                     publication.with(publication.name(), todaysOwner(publication));
             case Extension e ->
@@ -285,6 +286,8 @@ public final class PastCatalog {
             case UserType type -> type.owner();
             case Routine routine -> routine.owner();
             case UserOperator operator -> operator.owner();
+
+            case Collation collation -> collation.owner();
             case Publication publication -> publication.owner();
             case Extension extension -> extension.owner();
             default -> throw new AssertionError(object);

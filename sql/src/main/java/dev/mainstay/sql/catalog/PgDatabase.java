@@ -2,13 +2,17 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
+import org.jspecify.annotations.Nullable;
 
 /// A database; a row of `pg_database`.
 ///
 /// @param connectionLimit the most sessions on each node; -1 for no limit
-/// @param collate the name of a locale that sorts by code points; only shown, like `ctype`
+/// @param collate the locale of the default collation, unless there is an `icuLocale`
+/// @param ctype only shown
+/// @param collatorVersion the collator's version when the database was created or refreshed
 public record PgDatabase(
         int oid,
         String name,
@@ -17,7 +21,9 @@ public record PgDatabase(
         boolean allowsConnections,
         int connectionLimit,
         String collate,
-        String ctype)
+        String ctype,
+        @Nullable String icuLocale,
+        @Nullable String collatorVersion)
         implements CatalogObject {
 
     @Override
@@ -38,7 +44,37 @@ public record PgDatabase(
                 allowsConnections,
                 connectionLimit,
                 collate,
-                ctype);
+                ctype,
+                icuLocale,
+                collatorVersion);
+    }
+
+    /// Returns the rules of the default collation.
+    public Collator collator() {
+        return icuLocale == null
+                ? LibcLocales.collator(collate)
+                : Collator.of(Collator.Kind.ICU, icuLocale, true);
+    }
+
+    /// Returns the database with the version of this node's ICU.
+    public PgDatabase refreshed() {
+        var actual = collator().version();
+        return new PgDatabase(
+                oid,
+                name,
+                owner,
+                isTemplate,
+                allowsConnections,
+                connectionLimit,
+                collate,
+                ctype,
+                icuLocale,
+                actual.isEmpty() ? null : actual);
+    }
+
+    /// Returns the value of `lc_collate` or `lc_ctype`.
+    public String locale(String setting) {
+        return setting.equals("lc_ctype") ? ctype : collate;
     }
 
     /// Returns the error for a session whose database is gone.

@@ -158,6 +158,7 @@ final class RelationCodec {
     static void reference(CatalogFieldWriter to, Reference reference) {
         to.number(reference.dependent())
                 .number(reference.catalog())
+                .uses(Feature.COLLATIONS, reference.catalog() == Collation.CLASS)
                 .number(reference.object())
                 .number(reference.column());
     }
@@ -262,7 +263,9 @@ final class RelationCodec {
                 .number(part.keyVersion())
                 .since(Feature.COLLATIONS)
                 .uses(Feature.COLLATIONS, Collation.isNew(part.collation()))
-                .optional(part.collator().isC() ? null : part.collator(), CollationCodec::write);
+                .optional(
+                        part.collator().isC() ? null : part.collator(),
+                        CollationCodec::writeCollator);
     }
 
     private static Part part(CatalogFieldReader from) {

@@ -256,7 +256,7 @@ final class AlterColumnType {
         return new Part(
                 part.column(),
                 expression,
-                type,
+                IndexCollations.keyType(type, operatorClass, ddl.view()),
                 part.isDescending(),
                 part.areNullsFirst(),
                 operatorClass,

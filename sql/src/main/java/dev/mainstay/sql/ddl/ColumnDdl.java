@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.analyze.Collations;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.Expression.CollateClause;
 import dev.mainstay.sql.ast.ExpressionLocations;
@@ -157,7 +156,7 @@ final class ColumnDdl {
 
     /// Resolves the COLLATE clause of a column, domain or index key of this type.
     static int collation(DdlStatement ddl, int type, List<String> name, int location) {
-        int found = Collations.find(name, ddl.view(), location);
+        int found = CollationDdl.find(ddl, name, location);
         if (TypeStorage.of(type, ddl.view()).collation() == 0) {
             throw new SqlException(
                             SqlState.DATATYPE_MISMATCH,

@@ -88,6 +88,7 @@ final class CommentDdl {
                 ddl.permissions().checkOwner(extension);
                 yield new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, extension.oid(), 0);
             }
+            case COLLATION -> new CollationDdl(ddl).changeable(names).address();
             case PUBLICATION ->
                     PublicationDdl.address(new PublicationDdl(ddl).owned(names.getFirst()));
             case SUBSCRIPTION ->

@@ -235,7 +235,7 @@ final class CreateIndex {
         return new Part(
                 column,
                 text,
-                type,
+                IndexCollations.keyType(type, operatorClass, ddl.view()),
                 isDescending,
                 areNullsFirst,
                 operatorClass,

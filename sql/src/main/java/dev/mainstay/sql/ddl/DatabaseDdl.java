@@ -45,15 +45,19 @@ final class DatabaseDdl {
         ddl.context.transactions().require(Feature.DATABASES);
         var database =
                 options.applyTo(
-                        new PgDatabase(
-                                ddl.newOid(),
-                                statement.dbname(),
-                                owner,
-                                false,
-                                true,
-                                -1,
-                                template.collate(),
-                                template.ctype()));
+                                new PgDatabase(
+                                        ddl.newOid(),
+                                        statement.dbname(),
+                                        owner,
+                                        false,
+                                        true,
+                                        -1,
+                                        template.collate(),
+                                        template.ctype(),
+                                        template.icuLocale(),
+                                        null))
+                        .refreshed();
+        DatabaseOptions.checkLocale(database, template);
         checkFree(database.name());
         ddl.locks.lockShared(template);
         if (template.allowsConnections()) {
@@ -108,6 +112,14 @@ final class DatabaseDdl {
             throw DdlErrors.invalidParameter("cannot disallow connections for current database");
         }
         ddl.put(changed);
+    }
+
+    void refreshCollation(String name) {
+        var database = owned(name);
+        var refreshed = database.refreshed();
+        new CollationDdl(ddl)
+                .reportVersion(database.collatorVersion(), refreshed.collatorVersion());
+        ddl.put(refreshed);
     }
 
     void set(AlterDatabaseSetStmt statement) {

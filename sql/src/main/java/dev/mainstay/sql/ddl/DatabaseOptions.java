@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.catalog.LibcLocales;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -36,8 +37,6 @@ final class DatabaseOptions {
                     "location",
                     "oid");
 
-    private static final String ORDERED_BY_CODE_POINTS = "C|POSIX|C\\.(?i:utf-?8)";
-
     private final Map<String, DefElem> options = new HashMap<>();
 
     DatabaseOptions(List<DefElem> written, Set<String> known) {
@@ -70,13 +69,11 @@ final class DatabaseOptions {
     PgDatabase applyTo(PgDatabase database) {
         var collate = text("lc_collate", text("locale", database.collate()));
         var ctype = text("lc_ctype", text("locale", database.ctype()));
-        if (!collate.matches(ORDERED_BY_CODE_POINTS)) {
-            throw SqlException.unsupported("the locale \"" + collate + "\"")
-                    .withHint("Text sorts by code points. Use the locale C or C.UTF-8.");
-        }
-        if (!ctype.matches(ORDERED_BY_CODE_POINTS + "|[a-z]{2,3}_[A-Z]{2}\\.(?i:utf-?8)")) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE, "invalid locale name: \"" + ctype + "\"");
+        for (var locale : List.of(collate, ctype)) {
+            if (!LibcLocales.exists(locale)) {
+                throw new SqlException(
+                        SqlState.WRONG_OBJECT_TYPE, "invalid locale name: \"" + locale + "\"");
+            }
         }
         return new PgDatabase(
                 database.oid(),
@@ -86,7 +83,67 @@ final class DatabaseOptions {
                 flag("allow_connections", database.allowsConnections()),
                 connectionLimit(database.connectionLimit()),
                 collate,
-                ctype);
+                ctype,
+                icuLocale(database.icuLocale()),
+                database.collatorVersion());
+    }
+
+    private @Nullable String icuLocale(@Nullable String inherited) {
+        var provider = text("locale_provider", inherited == null ? "libc" : "icu");
+        var given = text("icu_locale");
+        if (provider.equalsIgnoreCase("icu")) {
+            if (given == null && inherited == null) {
+                throw DdlErrors.invalidParameter("ICU locale must be specified");
+            }
+            return given == null ? inherited : given;
+        }
+        if (!provider.equalsIgnoreCase("libc")) {
+            throw new SqlException(
+                    SqlState.INVALID_OBJECT_DEFINITION,
+                    "unrecognized locale provider: " + provider);
+        }
+        if (given != null) {
+            throw new SqlException(
+                    SqlState.INVALID_OBJECT_DEFINITION,
+                    "ICU locale cannot be specified unless locale provider is ICU");
+        }
+        return null;
+    }
+
+    /// Refuses another order than the template's, whose indexes are copied. Only `template0` has
+    /// none.
+    static void checkLocale(PgDatabase database, PgDatabase template) {
+        if (template.name().equals("template0")
+                || database.collator().equals(template.collator())) {
+            return;
+        }
+        var own = database.icuLocale();
+        var other = template.icuLocale();
+        String what;
+        String message;
+        if (!LibcLocales.collator(database.collate())
+                .equals(LibcLocales.collator(template.collate()))) {
+            what = "collation";
+            message =
+                    "new collation (%s) is incompatible with the collation of the template database (%s)"
+                            .formatted(database.collate(), template.collate());
+        } else if (own == null || other == null) {
+            what = "locale provider";
+            message =
+                    "new locale provider (%s) does not match locale provider of the template database (%s)"
+                            .formatted(
+                                    own == null ? "libc" : "icu", other == null ? "libc" : "icu");
+        } else {
+            what = "ICU locale";
+            message =
+                    "new ICU locale (%s) is incompatible with the ICU locale of the template database (%s)"
+                            .formatted(own, other);
+        }
+        throw DdlErrors.invalidParameter(message)
+                .withHint(
+                        "Use the same "
+                                + what
+                                + " as in the template database, or use template0 as template.");
     }
 
     private boolean flag(String name, boolean otherwise) {
@@ -126,7 +183,7 @@ final class DatabaseOptions {
                             "invalid create database strategy \"" + strategy + "\"")
                     .withHint("Valid strategies are \"wal_log\", and \"file_copy\".");
         }
-        for (var name : List.of("location", "oid", "icu_locale", "collation_version")) {
+        for (var name : List.of("location", "oid", "collation_version")) {
             if (text(name) != null) {
                 throw SqlException.unsupported(
                         "CREATE DATABASE … " + name.toUpperCase(Locale.ROOT));
@@ -139,15 +196,6 @@ final class DatabaseOptions {
         if (!encoding.replaceAll("[^\\p{Alnum}]", "").matches("(?i)utf8|unicode|6")) {
             throw SqlException.unsupported("the database encoding " + encoding)
                     .withHint("Use UTF8. Clients may still have another client_encoding.");
-        }
-        var provider = text("locale_provider", "libc");
-        if (provider.equalsIgnoreCase("icu")) {
-            throw SqlException.unsupported("the locale provider icu");
-        }
-        if (!provider.equalsIgnoreCase("libc")) {
-            throw new SqlException(
-                    SqlState.INVALID_OBJECT_DEFINITION,
-                    "unrecognized locale provider: " + provider);
         }
     }
 }

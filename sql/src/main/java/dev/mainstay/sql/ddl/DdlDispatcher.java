@@ -80,6 +80,8 @@ final class DdlDispatcher {
                     new SubscriptionDdl(ddl).create(create);
             case ObjectStmt.AlterSubscriptionStmt alter -> new SubscriptionDdl(ddl).alter(alter);
             case ObjectStmt.DropSubscriptionStmt drop -> new SubscriptionDdl(ddl).drop(drop);
+            case ObjectStmt.CreateCollationStmt create -> new CollationDdl(ddl).create(create);
+            case ObjectStmt.RefreshCollationStmt refresh -> new CollationDdl(ddl).refresh(refresh);
             case ObjectStmt.CreatedbStmt create -> new DatabaseDdl(ddl).create(create);
             case ObjectStmt.DropdbStmt drop -> new DatabaseDdl(ddl).drop(drop);
             case ObjectStmt.AlterDatabaseStmt alter -> new DatabaseDdl(ddl).alter(alter);

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Grants;
@@ -81,6 +82,8 @@ final class DropOwned {
                     new ObjectAddress(BuiltInObjects.CLASS_TYPE, t.oid(), 0);
             case Routine f when roles.contains(f.owner()) -> ObjectDependencies.procedure(f.oid());
             case UserOperator o when roles.contains(o.owner()) -> o.address();
+
+            case Collation c when roles.contains(c.owner()) -> c.address();
             case Publication p when roles.contains(p.owner()) -> PublicationDdl.address(p);
             case Extension e when roles.contains(e.owner()) ->
                     new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, e.oid(), 0);

@@ -68,6 +68,7 @@ final class DropStatements {
                         ? absent(statement, ExtensionDdl.missing(name))
                         : new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, extension.oid(), 0);
             }
+            case COLLATION -> new CollationDdl(ddl).toDrop(object.names(), statement.missingOk());
             case PUBLICATION -> {
                 var name = object.names().getFirst();
                 yield Publication.find(ddl.view(), name) == null

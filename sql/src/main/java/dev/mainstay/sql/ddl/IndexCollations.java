@@ -6,11 +6,25 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.type.Collator;
+import dev.mainstay.sql.type.Oids;
 
 /// Chooses the collator by which an index orders a key column.
 final class IndexCollations {
 
     private IndexCollations() {}
+
+    /// Returns the type of a key. An operator class of `text` compares a `citext` as text.
+    static int keyType(int type, int operatorClass, CatalogView catalog) {
+        return isCitext(type, catalog)
+                        && !OperatorClass.of(operatorClass).name().startsWith("citext")
+                ? Oids.TEXT
+                : type;
+    }
+
+    private static boolean isCitext(int oid, CatalogView catalog) {
+        var domain = catalog.userType(oid);
+        return domain == null ? oid == Oids.CITEXT : isCitext(domain.base(), catalog);
+    }
 
     /// Throws 42P22 if the key needs a collation and has none.
     static Collator collator(int type, int collation, int operatorClass, CatalogView catalog) {
@@ -25,6 +39,11 @@ final class IndexCollations {
                 || (collator.isDeterministic() && !known.sortsByCollation())) {
             return Collator.C;
         }
+
+        if (isCitext(type, catalog) && !collator.isDeterministic()) {
+            throw SqlException.unsupported("an index on citext with a nondeterministic collation");
+        }
+
         if (!name.endsWith("_pattern_ops")) {
             return collator;
         }

@@ -2,7 +2,6 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.TableElement.ConstrType;
 import dev.mainstay.sql.ast.TableElement.Constraint;
-import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
@@ -161,8 +160,11 @@ final class KeyConstraintDdl {
                             OperatorClasses.of(column.type(), ddl.view()),
                             column.collation(),
                             ddl.keyVersion(),
-                            CollationCatalog.of(ddl.view())
-                                    .collator(column.type(), column.collation())));
+                            IndexCollations.collator(
+                                    column.type(),
+                                    column.collation(),
+                                    OperatorClasses.of(column.type(), ddl.view()),
+                                    ddl.view())));
         }
         var included = new ArrayList<Integer>();
         constraint.including().forEach(name -> included.add(column(table, name).number()));

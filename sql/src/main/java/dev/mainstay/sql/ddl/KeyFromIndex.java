@@ -82,6 +82,19 @@ final class KeyFromIndex {
                     SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                     "index \"" + index.name() + "\" is not valid");
         }
+        for (int i = 0; i < index.parts().size(); i++) {
+            var part = index.parts().get(i);
+            if (part.column() != 0
+                    && part.collation() != table.draft.columns.get(part.column() - 1).collation()) {
+                throw new SqlException(
+                                SqlState.WRONG_OBJECT_TYPE,
+                                "index \"%s\" column number %d does not have default sorting behavior"
+                                        .formatted(index.name(), i + 1))
+                        .withDetail(
+                                "Cannot create a primary key or unique constraint using such an"
+                                        + " index.");
+            }
+        }
         var why =
                 !index.isUnique()
                         ? "is not a unique index"

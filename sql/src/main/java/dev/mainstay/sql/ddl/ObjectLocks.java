@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Publication;
@@ -124,7 +125,8 @@ final class ObjectLocks {
                     !old.name().equals(((Routine) after).name())
                             || old.namespace() != ((Routine) after).namespace();
             case UserOperator old -> old.namespace() != ((UserOperator) after).namespace();
-            case UserType _, Extension _ -> true;
+
+            case UserType _, Extension _, Collation _ -> true;
             default -> false;
         };
     }
@@ -164,6 +166,7 @@ final class ObjectLocks {
                     Role _,
                     PgDatabase _,
                     Subscription _,
+                    Collation _,
                     Publication _ ->
                     lockExclusively(object);
             default -> {}

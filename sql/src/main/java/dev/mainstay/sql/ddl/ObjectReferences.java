@@ -6,6 +6,8 @@ import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.Collation;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Extension;
@@ -141,6 +143,7 @@ final class ObjectReferences {
             case UserOperator operator -> role(operator.owner());
             case UserCast _ -> {}
             case Extension extension -> role(extension.owner());
+            case Collation collation -> role(collation.owner());
             case Publication publication -> role(publication.owner());
             case PublicationMember member -> {
                 add(BuiltInObjects.CLASS_PUBLICATION, member.publication());
@@ -191,6 +194,9 @@ final class ObjectReferences {
     }
 
     private void add(int kind, int oid) {
+        if (kind == Collation.CLASS && !Collation.isUserDefined(oid)) {
+            return;
+        }
         var object = container(kind, oid);
         if (object == null
                 && (isUsers(oid) || (kind == BuiltInObjects.CLASS_NAMESPACE && oid != 0))) {
@@ -200,6 +206,8 @@ final class ObjectReferences {
             switch (object) {
                 case Relation relation -> add(BuiltInObjects.CLASS_NAMESPACE, relation.namespace());
                 case UserType type -> add(BuiltInObjects.CLASS_NAMESPACE, type.namespace());
+                case Collation collation ->
+                        add(BuiltInObjects.CLASS_NAMESPACE, collation.namespace());
                 case Routine routine -> add(BuiltInObjects.CLASS_NAMESPACE, routine.namespace());
                 case UserOperator operator ->
                         add(BuiltInObjects.CLASS_NAMESPACE, operator.namespace());
@@ -236,6 +244,7 @@ final class ObjectReferences {
             case BuiltInObjects.CLASS_CAST -> UserCast.find(catalog, oid);
             case BuiltInObjects.CLASS_SUBSCRIPTION -> Subscription.find(catalog, oid);
             case BuiltInObjects.CLASS_ROLE -> catalog.role(oid);
+            case Collation.CLASS -> CollationCatalog.of(catalog).find(oid);
             case BuiltInObjects.CLASS_PUBLICATION -> Publication.find(catalog, oid);
             case BuiltInObjects.CLASS_CONSTRAINT,
                     BuiltInObjects.CLASS_TRIGGER,

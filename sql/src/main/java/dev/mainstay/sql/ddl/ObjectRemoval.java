@@ -3,6 +3,8 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogObject;
+import dev.mainstay.sql.catalog.Collation;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Grants;
@@ -69,17 +71,20 @@ final class ObjectRemoval {
                     whole != null
                             && whole.oid() != node.object()
                             && gone.contains(ObjectDependencies.relation(whole.oid(), 0));
-            if (!isPart && node.catalog() != BuiltInObjects.CLASS_TYPE) {
+            if (!isPart && !isDroppedLast(node)) {
                 drop(node);
             }
         }
         changed.values().forEach(this::finish);
         views.forEach(StoredSqlRewrite::finish);
-        // Types go last, because a table rewrite still reads their values.
-        nodes.stream()
-                .filter(node -> node.catalog() == BuiltInObjects.CLASS_TYPE)
-                .forEach(this::drop);
+
+        nodes.stream().filter(ObjectRemoval::isDroppedLast).forEach(this::drop);
         dropAttachments(nodes);
+    }
+
+    /// Types and collations go last, because a table rewrite still reads their values.
+    private static boolean isDroppedLast(ObjectAddress node) {
+        return node.catalog() == BuiltInObjects.CLASS_TYPE || node.catalog() == Collation.CLASS;
     }
 
     /// Drops an index that nobody reads or writes any more, and on which nothing depends. The
@@ -228,6 +233,8 @@ final class ObjectRemoval {
             case BuiltInObjects.CLASS_EXTENSION ->
                     dropIfPresent(ddl.view().extension(node.object()));
             case BuiltInObjects.CLASS_PROCEDURE -> dropIfPresent(ddl.view().routine(node.object()));
+            case Collation.CLASS ->
+                    dropIfPresent(CollationCatalog.of(ddl.view()).find(node.object()));
             case BuiltInObjects.CLASS_PUBLICATION ->
                     dropIfPresent(Publication.find(ddl.view(), node.object()));
             case BuiltInObjects.CLASS_PUBLICATION_TABLE, BuiltInObjects.CLASS_PUBLICATION_SCHEMA ->
@@ -321,6 +328,10 @@ final class ObjectRemoval {
                 draft.columns.get(number - 1),
                 column -> {
                     column.isDropped = true;
+                    column.collation =
+                            Collation.isNew(column.collation)
+                                    ? Collation.DEFAULT
+                                    : column.collation;
                     column.isNotNull = false;
                     column.defaultText = null;
                     column.identity = IdentityKind.NONE;

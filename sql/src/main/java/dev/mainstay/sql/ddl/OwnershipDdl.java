@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Grants;
@@ -86,6 +87,9 @@ final class OwnershipDdl {
                                 new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, e.oid(), 0));
                 case UserOperator o when o.owner() == role ->
                         add(catalog, owned, "owner of ", o.address());
+
+                case Collation c when c.owner() == role ->
+                        add(catalog, owned, "owner of ", c.address());
                 case Publication p when p.owner() == role ->
                         add(catalog, owned, "owner of ", PublicationDdl.address(p));
                 case Subscription s when s.owner() == role ->
@@ -169,6 +173,10 @@ final class OwnershipDdl {
         }
         if (statement.objectType() == ObjectType.LARGEOBJECT) {
             new LargeObjectDdl(ddl).changeOwner(statement.object(), owner);
+            return;
+        }
+        if (statement.objectType() == ObjectType.COLLATION) {
+            new CollationDdl(ddl).changeOwner(names, owner);
             return;
         }
         if (statement.objectType() == ObjectType.DATABASE) {
@@ -273,6 +281,9 @@ final class OwnershipDdl {
                 case Extension e when e.owner() == from ->
                         ddl.put(new Extension(e.oid(), e.name(), e.namespace(), to, e.version()));
                 case UserOperator o when o.owner() == from -> ddl.put(o.with(o.namespace(), to));
+
+                case Collation c when c.owner() == from ->
+                        ddl.put(c.with(c.namespace(), c.name(), to));
                 case Publication p when p.owner() == from ->
                         new PublicationDdl(ddl).changeOwner(p.name(), to);
                 case Subscription s

@@ -3,10 +3,12 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.UserCast;
+import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
@@ -110,6 +112,9 @@ final class QueryReferences {
             case Expr.OperatorCall call -> operators(List.of(call.operator()));
             case Expr.ScalarArrayCall call -> operators(List.of(call.operator()));
             case Expr.RowCompare rows -> operators(rows.operators());
+            case Expr.Collate written
+                    when written.input() == null && Collation.isNew(written.collation()) ->
+                    List.of(new ObjectAddress(Collation.CLASS, written.collation(), 0));
             default -> List.of();
         };
     }
@@ -122,6 +127,7 @@ final class QueryReferences {
 
     static List<ObjectAddress> operators(List<Integer> oids) {
         return oids.stream()
+                .map(CollatedOperators::plain)
                 .filter(QueryReferences::isUsers)
                 .map(oid -> new ObjectAddress(BuiltInObjects.CLASS_OPERATOR, oid, 0))
                 .toList();

@@ -55,6 +55,7 @@ final class RenameDdl {
             case POLICY -> new PolicyDdl(ddl).rename(object(statement).names(), name);
             case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE ->
                     new AlterRoutine(ddl).rename(statement.renameType(), object(statement), name);
+            case COLLATION -> new CollationDdl(ddl).rename(object(statement).names(), name);
             case PUBLICATION -> new PublicationDdl(ddl).rename(name(statement), name);
             case SUBSCRIPTION -> new SubscriptionDdl(ddl).rename(name(statement), name);
             case DATABASE -> new DatabaseDdl(ddl).rename(name(statement), name);
@@ -368,6 +369,10 @@ final class RenameDdl {
                 return;
             }
             move(new DdlStatement.Resolved(composite(written), null), ObjectType.TYPE, namespace);
+            return;
+        }
+        if (object != null && statement.objectType() == ObjectType.COLLATION) {
+            new CollationDdl(ddl).setSchema(object.names(), namespace);
             return;
         }
         if (object != null && statement.objectType() == ObjectType.EXTENSION) {

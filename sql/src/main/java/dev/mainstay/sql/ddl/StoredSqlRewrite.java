@@ -5,6 +5,7 @@ import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.PublicationMember;
@@ -68,6 +69,8 @@ final class StoredSqlRewrite {
                 case UserType type -> named.addAll(List.of(type.oid(), type.array()));
                 case Routine routine -> named.add(routine.oid());
                 case UserOperator operator -> named.add(operator.oid());
+
+                case Collation collation -> named.add(collation.oid());
                 case Extension extension ->
                         ExtensionMembers.of(extension.oid())
                                 .forEach(member -> named.add(member.oid()));

@@ -10,6 +10,7 @@ import dev.mainstay.sql.ast.TableStmt.RefreshMatViewStmt;
 import dev.mainstay.sql.ast.TableStmt.ViewCheckOption;
 import dev.mainstay.sql.ast.TableStmt.ViewStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
@@ -201,6 +202,17 @@ final class ViewDdl {
                     .withHint(
                             "Use ALTER VIEW ... RENAME COLUMN ... to change name of view column"
                                     + " instead.");
+        }
+        if (old.type() == now.type
+                && old.collation() != now.collation
+                && (Collation.isNew(old.collation()) || Collation.isNew(now.collation))) {
+            var collations = CollationCatalog.of(ddl.view());
+            throw DdlErrors.invalidTable(
+                    "cannot change collation of view column \"%s\" from \"%s\" to \"%s\""
+                            .formatted(
+                                    old.name(),
+                                    collations.get(old.collation()).name(),
+                                    collations.get(now.collation).name()));
         }
         if (old.type() != now.type || old.typmod() != now.typmod) {
             throw DdlErrors.invalidTable(

@@ -32,7 +32,7 @@
 /// - Roles and privileges: [RoleDdl], [RolePermissions], [GrantDdl], [GrantList], [OwnerGrants],
 ///   [OwnershipDdl], [LargeObjectDdl].
 /// - DROP: [DropStatements], [DropOwned], [DropPlan], [ObjectRemoval].
-/// - Collations: [IndexCollations].
+/// - Collations: [CollationDdl], [IndexCollations].
 /// - Renames and stored SQL: [RenameDdl], [StoredSqlWriter], [StoredSqlRewrite],
 ///   [DomainTextRewrite], [RoutineTextRewrite], [PolicyTextRewrite], [QueryReferences],
 ///   [MissingValues], [CatalogRepair].

@@ -2,6 +2,8 @@ package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Collation;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.ObjectAddress;
@@ -51,6 +53,7 @@ public final class ObjectDescriptions {
             case BuiltInObjects.CLASS_PROCEDURE -> procedure(oid);
             case BuiltInObjects.CLASS_EXTENSION -> "extension " + extension(oid);
             case BuiltInObjects.CLASS_SUBSCRIPTION -> subscription(oid);
+            case Collation.CLASS -> "collation " + CollationCatalog.of(catalog).name(oid);
             case BuiltInObjects.CLASS_PUBLICATION -> publication(oid);
             case BuiltInObjects.CLASS_PUBLICATION_TABLE, BuiltInObjects.CLASS_PUBLICATION_SCHEMA ->
                     publicationMember(oid);

@@ -120,13 +120,7 @@ public final class CollatedFunctions {
                             given[i] = retyped(array, call.collator().applyTo(array.elementType()));
                         }
                     }
-                    var result =
-                            switch (plain) {
-                                case Fn.One f -> f.call(call, given[0]);
-                                case Fn.Two f -> f.call(call, given[0], given[1]);
-                                case Fn.Many f -> f.call(call, given);
-                                case Fn.Zero _, Fn.Rows _ -> throw new AssertionError(plain);
-                            };
+                    var result = Fn.call(plain, call, given);
                     return result instanceof PgArray array
                                     && array.elementType().codec() instanceof CollatedCodec codec
                             ? retyped(array, codec.plain())

@@ -9,6 +9,17 @@ import org.jspecify.annotations.Nullable;
 /// except that the arguments of `VARIADIC "any"` arrive one by one.
 public sealed interface Fn {
 
+    /// Calls a function that returns one value.
+    static @Nullable Object call(Fn function, CallSite call, @Nullable Object[] arguments) {
+        return switch (function) {
+            case Zero f -> f.call(call);
+            case One f -> f.call(call, arguments[0]);
+            case Two f -> f.call(call, arguments[0], arguments[1]);
+            case Many f -> f.call(call, arguments);
+            case Rows _ -> throw new AssertionError("a set of values");
+        };
+    }
+
     @FunctionalInterface
     non-sealed interface Zero extends Fn {
         @Nullable Object call(CallSite call);

@@ -23,6 +23,7 @@ public final class HashFunctions {
         {"hashoid", Oids.OID},
         {"hashoidvector", Oids.OIDVECTOR},
         {"hashtext", Oids.TEXT},
+        {"citext_hash", Oids.CITEXT},
         {"hashname", Oids.NAME},
         {"hashbpchar", Oids.BPCHAR},
         {"hashvarlena", Oids.BYTEA},

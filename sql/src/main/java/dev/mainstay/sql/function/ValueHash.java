@@ -40,6 +40,7 @@ record ValueHash(@Nullable Long seed) {
             case Oids.BOOL -> int4((boolean) value ? 1 : 0);
             case Oids.INTERNAL_CHAR -> int4(internalChar((String) value));
             case Oids.BPCHAR -> text(Texts.trimBlanks((String) value));
+            case Oids.CITEXT -> text(Texts.mapped((String) value, Character::toLowerCase));
             case Oids.OIDVECTOR -> oids((PgArray) value);
             case Oids.TID -> tid(RowId.number(value));
             case Oids.MACADDR, Oids.MACADDR8 -> bytes(type.codec().encode(value));

@@ -6,6 +6,7 @@ import dev.mainstay.sql.function.cluster.ControlFunctions;
 import dev.mainstay.sql.function.cluster.MemberFunctions;
 import dev.mainstay.sql.function.cluster.RecoveryFunctions;
 import dev.mainstay.sql.function.cluster.SlotFunctions;
+import dev.mainstay.sql.function.extension.CitextFunctions;
 import dev.mainstay.sql.function.extension.DigestFunctions;
 import dev.mainstay.sql.function.extension.TrigramFunctions;
 import dev.mainstay.sql.function.extension.UuidFunctions;
@@ -27,6 +28,7 @@ public final class FunctionLibrary implements Builtins.Library {
         CatalogFunctions.register(builtins);
         ChangeFunctions.register(builtins);
         ControlFunctions.register(builtins);
+        CitextFunctions.register(builtins);
         DigestFunctions.register(builtins);
         TrigramFunctions.register(builtins);
         UuidFunctions.register(builtins);

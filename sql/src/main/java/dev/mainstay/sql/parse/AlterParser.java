@@ -65,6 +65,9 @@ final class AlterParser {
         var canBeMissing = kind == ObjectType.POLICY || kind == ObjectType.STATISTIC_EXT;
         var ifExists = canBeMissing && NameParser.ifExists(t);
         var object = ObjectParser.name(t, kind);
+        if (kind == ObjectType.COLLATION && t.accept(REFRESH, VERSION)) {
+            return new ObjectStmt.RefreshCollationStmt(kind, object.names());
+        }
         var statement = common(t, kind, object, ifExists);
         if (statement != null) {
             return statement;
@@ -75,6 +78,7 @@ final class AlterParser {
         }
         switch (kind) {
             case SCHEMA,
+                    COLLATION,
                     LANGUAGE,
                     CONVERSION,
                     AGGREGATE,

@@ -36,7 +36,9 @@ final class BlockCursorParser {
                 int line = text.line();
                 var name = text.name();
                 var type = TypeNameParser.ofFunction(t);
-                parameters.add(new Declaration(name, type, false, false, false, null, null, line));
+                parameters.add(
+                        new Declaration(
+                                name, type, false, false, false, null, null, List.of(), line));
             } while (t.accept(COMMA));
             t.expect(RPAREN);
         }

@@ -131,12 +131,13 @@ final class BlockParser {
             t.expect(FOR);
             var other = t.is(PARAM) ? "$" + t.take() : text.target();
             t.expect(SEMICOLON);
-            return new Declaration(name, null, false, false, false, other, null, line);
+            return new Declaration(name, null, false, false, false, other, null, List.of(), line);
         }
         boolean isScroll = t.is(NO) || text.isWord("scroll");
         if (isScroll || text.isWord("cursor")) {
             var cursor = new BlockCursorParser(text, steps).declaration();
-            return new Declaration(name, REFCURSOR, false, false, false, null, cursor, line);
+            return new Declaration(
+                    name, REFCURSOR, false, false, false, null, cursor, List.of(), line);
         }
         boolean isConstant = text.acceptWord("constant");
         int from = t.index();
@@ -149,15 +150,13 @@ final class BlockParser {
             t.rewind(from);
             type = TypeNameParser.ofFunction(t);
         }
-        if (t.is(COLLATE)) {
-            t.skip();
-            NameParser.any(t);
-        }
+        var collation = t.accept(COLLATE) ? NameParser.any(t) : List.<String>of();
         boolean isNotNull = t.accept(NOT, NULL);
         boolean hasValue = t.accept(DEFAULT) || t.accept(COLON_EQUALS) || t.accept(EQUALS);
         var value = hasValue ? text.until() : null;
         t.expect(SEMICOLON);
-        return new Declaration(name, type, isRow, isConstant, isNotNull, value, null, line);
+        return new Declaration(
+                name, type, isRow, isConstant, isNotNull, value, null, collation, line);
     }
 
     /// Parses `name%TYPE`, or the name before `%ROWTYPE`. Returns null for all other types.

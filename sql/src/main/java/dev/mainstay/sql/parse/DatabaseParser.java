@@ -5,6 +5,7 @@ import static dev.mainstay.sql.parse.Token.*;
 import dev.mainstay.sql.ast.Constant;
 import dev.mainstay.sql.ast.Constant.IntegerValue;
 import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.ObjectStmt.AlterDatabaseSetStmt;
 import dev.mainstay.sql.ast.ObjectStmt.AlterDatabaseStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CreateExtensionStmt;
@@ -17,7 +18,7 @@ import dev.mainstay.sql.ast.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Parses statements about databases, schemas and extensions.
+/// Parses statements about databases, schemas, collations and extensions.
 final class DatabaseParser {
 
     private DatabaseParser() {}
@@ -94,8 +95,9 @@ final class DatabaseParser {
         if (t.is(SET) || t.is(RESET)) {
             return new AlterDatabaseSetStmt(name, SettingParser.setOrReset(t));
         }
-        if (t.is(REFRESH)) {
-            return UnsupportedParser.rest(t, "ALTER DATABASE");
+        if (t.accept(REFRESH)) {
+            t.expect(COLLATION, VERSION);
+            return new ObjectStmt.RefreshCollationStmt(ObjectType.DATABASE, List.of(name));
         }
         var object = new ObjectWithArgs(List.of(name), location);
         var isNamed = t.is(RENAME) || (t.is(OWNER) && t.peek(1) != EQUALS);
@@ -123,6 +125,24 @@ final class DatabaseParser {
             elements.add(StatementParser.read(t));
         }
         return new CreateSchemaStmt(name, owner, elements, ifNotExists);
+    }
+
+    /// Parses CREATE COLLATION, starting at COLLATION.
+    static Statement createCollation(Tokens t) {
+        t.expect(COLLATION);
+        var ifNotExists = NameParser.ifNotExists(t);
+        var name = NameParser.any(t);
+        var location = t.location();
+        var options =
+                t.accept(FROM)
+                        ? List.of(
+                                new DefElem(
+                                        null,
+                                        "from",
+                                        new DefElem.Names(NameParser.any(t)),
+                                        location))
+                        : DefinitionParser.list(t);
+        return new ObjectStmt.CreateCollationStmt(name, options, ifNotExists);
     }
 
     /// Parses CREATE EXTENSION, starting at EXTENSION.

@@ -221,6 +221,7 @@ final class StatementParser {
             case PUBLICATION -> PublicationParser.create(t);
             case SUBSCRIPTION -> SubscriptionParser.create(t);
             case DATABASE -> DatabaseParser.create(t);
+            case COLLATION -> DatabaseParser.createCollation(t);
             case EXTENSION -> DatabaseParser.createExtension(t);
             case CAST -> OperatorParser.cast(t);
             case OPERATOR ->

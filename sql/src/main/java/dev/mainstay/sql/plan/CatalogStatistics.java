@@ -1,10 +1,12 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.BoundedCache;
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Formats;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,8 +55,12 @@ public final class CatalogStatistics implements Statistics {
         }
         for (var column : stored.columns()) {
             if (column.attribute() <= columns.size()) {
-                int type = table.column(column.attribute()).type();
-                columns.set(column.attribute() - 1, read(column, type));
+                var described = table.column(column.attribute());
+                var collator =
+                        described.isDropped()
+                                ? Collator.C
+                                : CollationCatalog.of(catalog).collator(described);
+                columns.set(column.attribute() - 1, read(column, described.type(), collator));
             }
         }
         var expressions = new HashMap<IndexPart, Column>();
@@ -63,7 +69,10 @@ public final class CatalogStatistics implements Statistics {
                 int position = found.attribute() - 1;
                 var column =
                         position < index.parts().size()
-                                ? read(found, index.parts().get(position).type())
+                                ? read(
+                                        found,
+                                        index.parts().get(position).type(),
+                                        index.parts().get(position).collator())
                                 : null;
                 if (column != null) {
                     expressions.put(new IndexPart(index.oid(), position), column);
@@ -73,7 +82,7 @@ public final class CatalogStatistics implements Statistics {
         return new Table(stored.rows(), columns, expressions);
     }
 
-    private @Nullable Column read(TableStatistics.Column column, int type) {
+    private @Nullable Column read(TableStatistics.Column column, int type, Collator collator) {
         try {
             return new Column(
                     column.nullFraction(),
@@ -82,7 +91,8 @@ public final class CatalogStatistics implements Statistics {
                     values(column.common(), type),
                     column.frequencies(),
                     values(column.histogram(), type),
-                    column.correlation());
+                    column.correlation(),
+                    collator);
         } catch (SqlException _) {
             // The column's type has changed since ANALYZE.
             return null;

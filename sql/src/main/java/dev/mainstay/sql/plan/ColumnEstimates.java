@@ -5,12 +5,12 @@ import dev.mainstay.sql.plan.tree.TidLookup;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Zone;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -221,7 +221,9 @@ final class ColumnEstimates {
         }
         double common = 0;
         for (int i = 0; i < known.common().size(); i++) {
-            if (compare(value, known.common().get(i)) == 0) {
+            // A deterministic collator has the equality of "C", which is faster.
+            var collator = known.collator().isDeterministic() ? Collator.C : known.collator();
+            if (compare(value, known.common().get(i), collator) == 0) {
                 return known.frequencies().get(i);
             }
             common += known.frequencies().get(i);
@@ -243,7 +245,7 @@ final class ColumnEstimates {
         double matching = 0;
         double common = 0;
         for (int i = 0; i < known.common().size(); i++) {
-            int order = compare(value, known.common().get(i));
+            int order = compare(value, known.common().get(i), known.collator());
             common += known.frequencies().get(i);
             matching +=
                     (order == 0 ? isInclusive : (order > 0) == isBelow)
@@ -251,12 +253,13 @@ final class ColumnEstimates {
                             : 0;
         }
         double rest = Math.max(0, 1 - common - known.nullFraction());
-        double position = position(known.histogram(), value);
+        double position = position(known, value);
         return matching + rest * (isBelow ? position : 1 - position);
     }
 
     /// Returns the value's position in the histogram, from 0 to 1.
-    private double position(List<Object> bounds, Expr.Const value) {
+    private double position(Statistics.Column known, Expr.Const value) {
+        var bounds = known.histogram();
         if (bounds.size() < 2) {
             return 0.5;
         }
@@ -264,7 +267,7 @@ final class ColumnEstimates {
         int high = bounds.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (compare(value, bounds.get(middle)) > 0) {
+            if (compare(value, bounds.get(middle), known.collator()) > 0) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -310,7 +313,7 @@ final class ColumnEstimates {
     }
 
     /// Values of different Java classes (an int4 beside an int8) are compared as numbers.
-    private int compare(Expr.Const value, Object other) {
+    private int compare(Expr.Const value, Object other, Collator collator) {
         var own = value.value();
         if (own == null) {
             return -1;
@@ -322,7 +325,7 @@ final class ColumnEstimates {
         }
         var type = level.planning.context.catalog().type(value.type());
         if (type != null) {
-            return type.codec().compare(own, other);
+            return type.codec().compare(own, other, collator);
         }
         return own.equals(other) ? 0 : -1;
     }

@@ -30,12 +30,8 @@ final class FunctionInlining {
     @Nullable Expr inline(
             Expr.FunctionCall call, boolean isCalled, UnaryOperator<Expr> preprocessor) {
         var body = active.contains(call.function()) ? null : context.functionBody(call, isCalled);
-        // The body was analyzed with the default collation.
-        boolean isCollated =
-                !call.arguments().isEmpty() && call.arguments().getFirst() instanceof Expr.Collate;
-        if (body == null
-                || isCollated
-                || (VolatilityCheck.isVolatile(body) && !call.isVolatile())) {
+
+        if (body == null || (VolatilityCheck.isVolatile(body) && !call.isVolatile())) {
             return null;
         }
         for (int i = 0; i < call.arguments().size(); i++) {

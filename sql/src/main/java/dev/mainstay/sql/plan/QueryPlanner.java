@@ -253,13 +253,13 @@ final class QueryPlanner {
     /// Returns the sort keys of a clause, without constant and repeated ones.
     List<Expr.SortKey> keys(List<Query.GroupClause> clauses) {
         var keys = new ArrayList<Expr.SortKey>(clauses.size());
-        var seen = new HashSet<Expr>();
+        var seen = new HashSet<Object>();
         for (var clause : clauses) {
             var key = key(clause);
             var expression = key.expression();
             // Constants and parameters are the same in all rows.
             boolean isKnown = expression instanceof Expr.Const || expression instanceof Expr.Param;
-            if (!isKnown && seen.add(expression)) {
+            if (!isKnown && SortOrders.isUnseen(expression, key.equality(), seen)) {
                 keys.add(key);
             }
         }

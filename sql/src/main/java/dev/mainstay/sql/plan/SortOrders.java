@@ -47,9 +47,11 @@ final class SortOrders {
         return switch (expression) {
             case Expr.Relabel cast when isText(cast.type()) && isText(cast.argument().type()) ->
                     bare(cast.argument());
-            // The argument is a domain. Only a cast to `char(n)` would make its values more equal.
+            // The argument is a domain, unless it is a `citext`. Only a cast to `char(n)` would
+            // make its values more equal.
             case Expr.Relabel cast
                     when cast.argument().type() >= Oids.FIRST_USER_OID
+                            && cast.argument().type() != Oids.CITEXT
                             && cast.type() != Oids.BPCHAR ->
                     bare(cast.argument());
             case Expr.FunctionCall cast when WIDENING_FUNCTIONS.contains(cast.function()) ->
@@ -105,15 +107,17 @@ final class SortOrders {
                 .toList();
     }
 
+    private static boolean isNew(Expr canonical, int order, Set<Object> seen) {
+        return !isConstant(canonical) && isUnseen(canonical, order, seen);
+    }
+
+    /// Records a key, and returns false if an earlier key makes it redundant.
+    ///
     /// @param order an operator or a family. A nondeterministic one leaves ties for a later key on
     ///   the same expression
-    private static boolean isNew(Expr canonical, int order, Set<Object> seen) {
-        return !isConstant(canonical)
-                && !seen.contains(canonical)
-                && seen.add(
-                        CollatedOperators.isDeterministic(order)
-                                ? canonical
-                                : List.of(canonical, order));
+    static boolean isUnseen(Expr key, int order, Set<Object> seen) {
+        return !seen.contains(key)
+                && seen.add(CollatedOperators.isDeterministic(order) ? key : List.of(key, order));
     }
 
     /// Returns the canonical expressions of the significant keys.

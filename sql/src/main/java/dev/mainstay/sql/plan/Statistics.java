@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.type.Collator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public interface Statistics {
     /// @param common the most common values, with their `frequencies` among all rows
     /// @param histogram ascending bounds that divide the other values into equally large buckets
     /// @param correlation between the values' order and the rows' order, from -1 to 1
+    /// @param collator the order of the values
     record Column(
             double nullFraction,
             int width,
@@ -43,5 +45,6 @@ public interface Statistics {
             List<Object> common,
             List<Double> frequencies,
             List<Object> histogram,
-            double correlation) {}
+            double correlation,
+            Collator collator) {}
 }

@@ -86,9 +86,9 @@ final class Uniqueness {
 
     private static boolean isColumn(BaseTable table, int attribute, Expr expression) {
         if (expression instanceof Expr.Relabel label
-                && label.type() == Oids.BPCHAR
-                && label.argument().type() != Oids.BPCHAR) {
-            // This cast makes texts equal that differ in trailing blanks.
+                && (label.type() == Oids.BPCHAR || label.type() == Oids.CITEXT)
+                && label.argument().type() != label.type()) {
+            // This cast makes texts equal that differ in trailing blanks or in case.
             return false;
         }
         return expression instanceof Expr.Relabel label

@@ -255,6 +255,7 @@ final class PlpgsqlTranslator {
                         type.typmod(),
                         declaration.isConstant(),
                         declaration.isNotNull());
+        names.collations().declare(slot, allocator.collation(declaration, type.type(), before));
         return new BlockExecution.Variable(
                 slot,
                 value == null

@@ -93,4 +93,9 @@ final class RecordShapes implements VariableResolver {
     public boolean isStoredSql() {
         return names.isStoredSql();
     }
+
+    @Override
+    public int collation(int number) {
+        return names.collations().of(number);
+    }
 }

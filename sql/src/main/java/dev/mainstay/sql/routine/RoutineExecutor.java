@@ -301,6 +301,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         var routine = signature.routine();
         var allocator = new VariableAllocator(catalog);
         var names = new VariableScope(null, routine.name());
+        names.collations().setInput(signature.collation());
         var parameters = new ArrayList<VariableSlot>();
         var inputs = new ArrayList<VariableSlot>();
         for (int i = 0; i < routine.parameters().size(); i++) {

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Trigger;
 import dev.mainstay.sql.catalog.Routine;
@@ -24,12 +25,23 @@ import org.jspecify.annotations.Nullable;
 /// @param result the result type; for a set, the type of one element
 /// @param columns the column definition list for a `record` result, or null
 /// @param tables the names of a trigger's transition tables
+/// @param collation the call's input collation
 record Signature(
         Routine routine,
         List<Integer> types,
         int result,
         @Nullable NamedTypes columns,
-        List<String> tables) {
+        List<String> tables,
+        int collation) {
+
+    Signature(
+            Routine routine,
+            List<Integer> types,
+            int result,
+            @Nullable NamedTypes columns,
+            List<String> tables) {
+        this(routine, types, result, columns, tables, Collation.DEFAULT);
+    }
 
     /// Returns the signature of a trigger's function.
     static Signature ofTrigger(Routine routine, Relation table, Trigger trigger) {
@@ -69,7 +81,8 @@ record Signature(
         if (result == Oids.RECORD && !call.columns().isEmpty()) {
             columns = RowTypes.of(call.columns());
         }
-        return new Signature(routine, List.copyOf(types), result, columns, List.of());
+        return new Signature(
+                routine, List.copyOf(types), result, columns, List.of(), call.collation());
     }
 
     static boolean isPolymorphic(int type) {

@@ -37,6 +37,7 @@ record SqlBody(
             }
         }
         var names = names(routine, types, allocator);
+        names.collations().setInput(signature.collation());
         var commands = new ArrayList<EmbeddedSql>();
         boolean isReturn = routine.isStandard() && routine.source().startsWith(RETURN);
         var source =

@@ -321,6 +321,10 @@ public final class SqlFunctionInliner {
                 routine != null
                         && routine.language().equals("sql")
                         && routine.kind() == RoutineKind.FUNCTION
+                        // A body is analyzed with the default collation.
+                        && call.arguments().stream()
+                                .noneMatch(one ->
+                                        one instanceof Expr.Collate mark && mark.input() != null)
                         && !routine.isSecurityDefiner()
                         && routine.settings().isEmpty()
                         // A cached plan would keep the time of a literal such as 'now'.

@@ -1,14 +1,19 @@
 package dev.mainstay.sql.routine;
 
+import dev.mainstay.sql.analyze.Collations;
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TypeResolver;
+import dev.mainstay.sql.ast.BlockStep;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Collation;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.TypeNames;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +85,30 @@ final class VariableAllocator {
         return new TypeResolver.Resolved(type == null ? 0 : type.array(), found.typmod());
     }
 
+    /// Returns the collation that a declaration names or takes over by `%TYPE`, or 0.
+    int collation(BlockStep.Declaration declaration, int type, VariableScope names) {
+        if (!declaration.collation().isEmpty()) {
+            int oid = Collations.find(declaration.collation(), catalog, 0);
+            if (CollationCatalog.of(catalog).ofType(type) == 0) {
+                throw new SqlException(
+                        SqlState.DATATYPE_MISMATCH,
+                        "collations are not supported by type "
+                                + TypeNames.format(RowTypes.type(catalog, type)));
+            }
+            return oid;
+        }
+        var written = declaration.type();
+        if (written == null || !written.pctType()) {
+            return 0;
+        }
+        var variable = names.find(written.names());
+        if (variable != null && variable.length() == written.names().size()) {
+            return names.collations().of(variable.slot().number());
+        }
+        int own = column(written.names()).collation();
+        return own == Collation.DEFAULT ? 0 : own;
+    }
+
     /// Resolves `variable%TYPE` or `table.column%TYPE`.
     private TypeResolver.Resolved type(List<String> of, VariableScope names) {
         var variable = names.find(of);
@@ -87,10 +116,11 @@ final class VariableAllocator {
             var slot = variable.slot();
             return new TypeResolver.Resolved(slot.type(), slot.typmod());
         }
-        return ofColumn(of);
+        var column = column(of);
+        return new TypeResolver.Resolved(column.type(), column.typmod());
     }
 
-    private TypeResolver.Resolved ofColumn(List<String> names) {
+    private Relation.Column column(List<String> names) {
         if (names.size() < 2) {
             throw new SqlException(
                     SqlState.SYNTAX_ERROR, "variable \"" + names.getFirst() + "\" does not exist");
@@ -108,7 +138,7 @@ final class VariableAllocator {
                     "column \"%s\" of relation \"%s\" does not exist"
                             .formatted(names.getLast(), table));
         }
-        return new TypeResolver.Resolved(column.type(), column.typmod());
+        return column;
     }
 
     private @Nullable Relation find(@Nullable String schema, String table) {

@@ -17,6 +17,7 @@ final class VariableScope {
     private final Map<String, VariableSlot> slots = new HashMap<>();
     private VariableConflict conflict = VariableConflict.ERROR;
     private boolean isStoredSql;
+    private VariableCollations collations;
 
     /// @param label the block's label, which can qualify its variables
     VariableScope(@Nullable VariableScope outer, @Nullable String label) {
@@ -27,6 +28,11 @@ final class VariableScope {
         this.outer = outer;
         this.label = label;
         this.isLoop = isLoop;
+        collations = outer == null ? new VariableCollations() : outer.collations;
+    }
+
+    VariableCollations collations() {
+        return collations;
     }
 
     /// Returns the scope of a loop's body.
@@ -43,6 +49,7 @@ final class VariableScope {
         var copy = new VariableScope(outer, label, isLoop);
         copy.slots.putAll(slots);
         copy.conflict = conflict;
+        copy.collations = collations;
         return copy;
     }
 

@@ -20,6 +20,8 @@
 /// **Embedded SQL:** [RoutineExpression], [RoutineQuery], [EmbeddedSql], [RoutineCursors].
 ///
 /// **Errors:** [CallStack], [ErrorContext], [ErrorConditions].
+///
+/// [VariableCollations] has the collations of a routine's variables.
 @NullMarked
 package dev.mainstay.sql.routine;
 

@@ -72,6 +72,9 @@ public interface KeyEncoder {
             var base = Types.of(type.base());
             return base == null ? null : find(base, version);
         }
+        if (type.oid() == Oids.CITEXT) {
+            return collated(type, version, Collator.C);
+        }
         if (type.oid() == Oids.BPCHAR) {
             var padding = version == 0 ? " +$" : " +\\z";
             return (sink, value) -> text(sink, ((String) value).replaceAll(padding, ""));

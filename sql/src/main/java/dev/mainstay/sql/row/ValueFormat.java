@@ -72,6 +72,7 @@ abstract class ValueFormat {
             case Oids.TIMETZ -> new TimesWithZone();
             case Oids.TEXT,
                     Oids.VARCHAR,
+                    Oids.CITEXT,
                     Oids.BPCHAR,
                     Oids.NAME,
                     Oids.INTERNAL_CHAR,

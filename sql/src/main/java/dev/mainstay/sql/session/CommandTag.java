@@ -95,6 +95,8 @@ final class CommandTag {
             case ObjectStmt.AlterFunctionStmt alter -> "ALTER " + alter.objtype().keywords();
             case ObjectStmt.DoStmt _ -> "DO";
             case ObjectStmt.CreateExtensionStmt _ -> "CREATE EXTENSION";
+            case ObjectStmt.CreateCollationStmt _ -> "CREATE COLLATION";
+            case ObjectStmt.RefreshCollationStmt s -> "ALTER " + s.objectType().keywords();
             case ObjectStmt.CreatePublicationStmt _ -> "CREATE PUBLICATION";
             case ObjectStmt.AlterPublicationStmt _ -> "ALTER PUBLICATION";
             case ObjectStmt.CreateSubscriptionStmt _ -> "CREATE SUBSCRIPTION";

@@ -20,6 +20,9 @@ final class CollationRows {
             return;
         }
         PredefinedCollations.all().forEach(collation -> add(request, collation));
+        CollationCatalog.of(request.catalog())
+                .userDefined()
+                .forEach(collation -> add(request, collation));
     }
 
     private static void add(SystemScan request, Collation collation) {

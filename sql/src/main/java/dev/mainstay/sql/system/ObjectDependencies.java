@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.DerivedOids;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
@@ -99,6 +100,8 @@ public final class ObjectDependencies {
             }
             case UserCast cast ->
                     onSignature(cast.address(), cast.function(), cast.source(), cast.target());
+
+            case Collation collation -> inNamespace(collation.address(), collation.namespace());
             case PublicationMember member -> add(member);
             default -> {}
         }
@@ -140,6 +143,12 @@ public final class ObjectDependencies {
         Arrays.stream(types).distinct().forEach(type -> onType(dependent, type));
         if (isUsers(function) || ExtensionMembers.find(function) != null) {
             add(dependent, procedure(function), DependencyType.NORMAL);
+        }
+    }
+
+    private void onCollation(ObjectAddress dependent, int collation) {
+        if (Collation.isNew(collation)) {
+            add(dependent, new ObjectAddress(Collation.CLASS, collation, 0), DependencyType.NORMAL);
         }
     }
 
@@ -197,6 +206,8 @@ public final class ObjectDependencies {
         add(type(type.array()), self, DependencyType.INTERNAL);
         if (type.kind() == TypeKind.DOMAIN) {
             onType(self, type.base());
+            onCollation(self, type.collation());
+            onCollation(type(type.array()), type.collation());
         }
         for (var check : type.checks()) {
             add(
@@ -261,6 +272,7 @@ public final class ObjectDependencies {
             return;
         }
         onType(relation(relation.oid(), column.number()), column.type());
+        onCollation(relation(relation.oid(), column.number()), column.collation());
         if (column.defaultText() != null) {
             add(
                     columnDefault(relation, column.number()),
@@ -300,6 +312,7 @@ public final class ObjectDependencies {
     private void add(Relation relation, Index index) {
         var self = relation(index.oid(), 0);
         for (var part : index.parts()) {
+            onCollation(self, part.collation());
             if (isUsers(part.operatorClass())) {
                 add(
                         self,

@@ -2,6 +2,7 @@ package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.DerivedOids;
@@ -78,7 +79,7 @@ final class ObjectTables {
                             .text(database.name())
                             .oid(database.owner())
                             .int4(UTF8)
-                            .letter('c')
+                            .letter(database.icuLocale() == null ? Collation.LIBC : Collation.ICU)
                             .flag(database.isTemplate())
                             .flag(isUsable && database.allowsConnections())
                             .int4(database.connectionLimit())
@@ -87,7 +88,8 @@ final class ObjectTables {
                             .oid(1663)
                             .text(database.collate())
                             .text(database.ctype())
-                            .nulls(2)
+                            .value(database.icuLocale())
+                            .value(database.collatorVersion())
                             .value(AclItems.array(Privileges.texts(grants, catalog))));
         }
     }

@@ -53,7 +53,11 @@ public final class ExpressionSampler {
     /// @param positions the ascending positions of the expressions among `columns`
     private TableStatistics.OfIndex statistics(
             Relation.Index index, List<EntryColumns.Column> columns, int[] positions) {
-        var types = IntStream.of(positions).mapToObj(i -> columns.get(i).type()).toList();
+        var types =
+                IntStream.of(positions)
+                        .mapToObj(
+                                i -> index.parts().get(i).collator().applyTo(columns.get(i).type()))
+                        .toList();
         var sample = new TableSample(types, IntStream.of(positions).map(i -> i + 1).toArray());
         var source = new KeyDecoder.Source();
         @Nullable Object[] values = new @Nullable Object[positions.length];

@@ -5,7 +5,11 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.type.Collator;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The index of a referencing table that finds the children of a key best.
@@ -16,13 +20,22 @@ record ForeignKeyIndex(IndexKeys keys, List<Integer> columns, int length) {
 
     /// Returns the index that begins with the most columns of the key, in any order, or null.
     static @Nullable ForeignKeyIndex find(
-            TableLayout layout, List<Integer> columns, Execution execution) {
+            TableLayout layout, Relation.Constraint key, Execution execution) {
+        var columns = key.columns();
+        var collators = collators(key, execution);
         ForeignKeyIndex best = null;
         for (var index : layout.table().indexes()) {
             int length =
                     (int)
                             index.parts().stream()
-                                    .takeWhile(part -> columns.contains(part.column()))
+                                    .takeWhile(part ->
+                                            columns.contains(part.column())
+                                                    && hasEquality(
+                                                            layout.table(),
+                                                            part,
+                                                            collators.get(
+                                                                    columns.indexOf(
+                                                                            part.column()))))
                                     .count();
             if (length == 0
                     || !index.isValid()
@@ -48,6 +61,32 @@ record ForeignKeyIndex(IndexKeys keys, List<Integer> columns, int length) {
             }
         }
         return best;
+    }
+
+    /// Returns, for each column of a foreign key, the collator by which the parent's index compares
+    /// it.
+    static List<Collator> collators(Relation.Constraint key, Execution execution) {
+        var foreign = Objects.requireNonNull(key.foreign());
+        var parent = execution.catalog().relation(foreign.table());
+        var index = parent == null ? null : parent.index(key.index());
+        var parts = index == null ? List.<Relation.Part>of() : index.parts();
+        var collators = new ArrayList<>(Collections.nCopies(foreign.columns().size(), Collator.C));
+        for (var part : parts) {
+            // All deterministic collators have the same equality.
+            if (!part.collator().isDeterministic()) {
+                collators.set(foreign.columns().indexOf(part.column()), part.collator());
+            }
+        }
+        return collators;
+    }
+
+    /// Returns whether a key column's entries are equal exactly if the parent finds their values
+    /// equal.
+    private static boolean hasEquality(Relation table, Relation.Part part, Collator parent) {
+        var own = part.collator();
+        return part.type() == table.column(part.column()).type()
+                && own.isCurrent()
+                && (own.isDeterministic() ? parent.isDeterministic() : own.equals(parent));
     }
 
     /// A partial index has all children if it leaves out only the NULLs of a key column.

@@ -18,6 +18,8 @@ import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.type.Collator;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -233,14 +235,15 @@ final class ReferentialActions {
                     && visit(
                             reference,
                             sought,
-                            row -> refers(layout, reference, row, sought),
+                            refersTo(layout, reference, sought),
                             strength,
                             action);
         }
+        var collators = ForeignKeyIndex.collators(reference.constraint(), execution);
         return visit(
                 reference,
                 null,
-                row -> equals(parent, layout, reference, row, key),
+                row -> equals(parent, layout, reference, collators, row, key),
                 strength,
                 action);
     }
@@ -249,6 +252,7 @@ final class ReferentialActions {
             TableLayout parent,
             TableLayout child,
             Reference reference,
+            List<Collator> collators,
             @Nullable Object[] row,
             @Nullable Object[] key) {
         var own = reference.constraint().columns();
@@ -260,7 +264,7 @@ final class ReferentialActions {
                             LargeValue.resolve(row[own.get(i) - 1]),
                             child.types().get(own.get(i) - 1),
                             type);
-            if (value == null || !type.codec().isEqual(value, key[i])) {
+            if (value == null || !collators.get(i).applyTo(type).codec().isEqual(value, key[i])) {
                 return false;
             }
         }
@@ -271,11 +275,7 @@ final class ReferentialActions {
     boolean exist(Reference reference, @Nullable Object[] key) {
         var layout = keys.layout(reference.child());
         return visit(
-                reference,
-                key,
-                row -> refers(layout, reference, row, key),
-                RowLockMode.KEY_SHARE,
-                _ -> {});
+                reference, key, refersTo(layout, reference, key), RowLockMode.KEY_SHARE, _ -> {});
     }
 
     /// Locks all children, and then visits the versions that were locked. Returns false if there is
@@ -291,8 +291,10 @@ final class ReferentialActions {
             RowLockMode strength,
             Consumer<Child> action) {
         var layout = keys.layout(reference.child());
-        var columns = reference.constraint().columns();
-        var index = key == null ? null : ForeignKeyIndex.find(layout, columns, execution);
+        var index =
+                key == null
+                        ? null
+                        : ForeignKeyIndex.find(layout, reference.constraint(), execution);
         var from =
                 index == null || key == null
                         ? TableLayout.prefix(layout.table().storage())
@@ -410,20 +412,22 @@ final class ReferentialActions {
         return layout.decode(key, value, offset, execution.transaction());
     }
 
-    private boolean refers(
-            TableLayout layout,
-            Reference reference,
-            @Nullable Object[] row,
-            @Nullable Object[] key) {
+    private Predicate<@Nullable Object[]> refersTo(
+            TableLayout layout, Reference reference, @Nullable Object[] key) {
         var columns = reference.constraint().columns();
-        for (int i = 0; i < key.length; i++) {
-            var codec = layout.types().get(columns.get(i) - 1).codec();
-            var value = LargeValue.resolve(row[columns.get(i) - 1]);
-            var sought = key[i];
-            if (value == null || sought == null || codec.compare(value, sought) != 0) {
-                return false;
+        var collators = ForeignKeyIndex.collators(reference.constraint(), execution);
+        return row -> {
+            for (int i = 0; i < key.length; i++) {
+                var codec = layout.types().get(columns.get(i) - 1).codec();
+                var value = LargeValue.resolve(row[columns.get(i) - 1]);
+                var sought = key[i];
+                if (value == null
+                        || sought == null
+                        || codec.compare(value, sought, collators.get(i)) != 0) {
+                    return false;
+                }
             }
-        }
-        return true;
+            return true;
+        };
     }
 }

@@ -1,11 +1,14 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.plan.TableSample;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.txn.ReplicatedStore;
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import java.math.BigInteger;
@@ -16,6 +19,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Draws a sample of a table's rows, and estimates their number, by reading a bounded number of
@@ -69,8 +73,13 @@ public final class RowSampler {
     ///
     /// @param now in microseconds since 2000-01-01 UTC
     public static TableStatistics statistics(
-            ReplicatedStore store, ReadView view, TableLayout layout, long now) {
-        return statistics(store, view, layout, now, WHOLE_ROWS_MAX, PROBES);
+            ReplicatedStore store,
+            ReadView view,
+            TableLayout layout,
+            CatalogView catalog,
+            long now) {
+        var collations = CollationCatalog.of(catalog);
+        return statistics(store, view, layout, collations::collator, now, WHOLE_ROWS_MAX, PROBES);
     }
 
     /// @param wholeMax the most rows of a table that is read whole
@@ -79,6 +88,7 @@ public final class RowSampler {
             ReplicatedStore store,
             ReadView view,
             TableLayout layout,
+            Function<Relation.Column, Collator> collators,
             long now,
             int wholeMax,
             int probes) {
@@ -88,7 +98,11 @@ public final class RowSampler {
                         .filter(c -> !c.isDropped())
                         .mapToInt(Relation.Column::number)
                         .toArray();
-        var types = Arrays.stream(attributes).mapToObj(n -> layout.types().get(n - 1)).toList();
+        var types =
+                Arrays.stream(attributes)
+                        .mapToObj(n ->
+                                collators.apply(table.column(n)).applyTo(layout.types().get(n - 1)))
+                        .toList();
         var sample = new TableSample(types, attributes);
         @Nullable Object[] values = new @Nullable Object[attributes.length];
         BiConsumer<byte[], byte[]> add =

@@ -52,6 +52,7 @@ final class ScalarCodecs {
                 .add("regoperin", new RegCodec(Oids.REGOPER))
                 .add("regoperatorin", new RegCodec(Oids.REGOPERATOR))
                 .add("regclassin", new RegCodec(Oids.REGCLASS))
+                .add("citextin", TextCodec.CITEXT)
                 .add("regcollationin", new RegCodec(Oids.REGCOLLATION))
                 .add("regtypein", new RegCodec(Oids.REGTYPE))
                 .add("regconfigin", new RegCodec(Oids.REGCONFIG))

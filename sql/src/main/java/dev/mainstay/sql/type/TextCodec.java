@@ -29,6 +29,8 @@ public class TextCodec implements Codec {
                 }
             };
 
+    static final TextCodec CITEXT = new CaseInsensitive();
+
     private TextCodec() {}
 
     @Override
@@ -97,6 +99,25 @@ public class TextCodec implements Codec {
         @Override
         public int hash(Object value) {
             return Texts.trimBlanks((String) value).hashCode();
+        }
+    }
+
+    /// citext: keeps its case, but is compared in lower case. Only its order depends on a collator.
+    private static final class CaseInsensitive extends TextCodec {
+
+        @Override
+        public String comparable(Object value) {
+            return Texts.mapped((String) value, Character::toLowerCase);
+        }
+
+        @Override
+        public int compare(Object a, Object b) {
+            return Texts.compare(comparable(a), comparable(b));
+        }
+
+        @Override
+        public int hash(Object value) {
+            return comparable(value).hashCode();
         }
     }
 

@@ -3,6 +3,7 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import java.util.function.IntUnaryOperator;
 
 /// Strings as PostgreSQL sees them in UTF-8: a character is a code point.
 public final class Texts {
@@ -61,6 +62,28 @@ public final class Texts {
             i += Character.charCount(c);
         }
         return text;
+    }
+
+    /// Replaces each code point. Returns the same string if none changes.
+    public static String mapped(String text, IntUnaryOperator change) {
+        for (int i = 0; i < text.length(); ) {
+            int c = text.codePointAt(i);
+            if (change.applyAsInt(c) != c) {
+                return mappedFrom(text, i, change);
+            }
+            i += Character.charCount(c);
+        }
+        return text;
+    }
+
+    private static String mappedFrom(String text, int start, IntUnaryOperator change) {
+        var result = new StringBuilder(text.length()).append(text, 0, start);
+        for (int i = start; i < text.length(); ) {
+            int c = text.codePointAt(i);
+            result.appendCodePoint(change.applyAsInt(c));
+            i += Character.charCount(c);
+        }
+        return result.toString();
     }
 
     public static String trimBlanks(String text) {

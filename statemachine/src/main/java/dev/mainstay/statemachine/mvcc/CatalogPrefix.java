@@ -12,6 +12,7 @@ public final class CatalogPrefix {
 
     public static final byte GRANTS = 'a';
     public static final byte DATABASE = 'b';
+    public static final byte COLLATION = 'c';
     public static final byte COMMENT = 'd';
     public static final byte ROUTINE = 'f';
     public static final byte PUBLICATION_MEMBER = 'k';

@@ -3,7 +3,7 @@ package dev.mainstay.sql.function.text;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.function.Builtins;
-import java.util.function.IntUnaryOperator;
+import dev.mainstay.sql.type.Texts;
 
 /// Converts case character by character, so `ß` is unchanged, as in PostgreSQL.
 public final class CaseFunctions {
@@ -17,32 +17,11 @@ public final class CaseFunctions {
     }
 
     static String upper(String text) {
-        return map(text, Character::toUpperCase);
+        return Texts.mapped(text, Character::toUpperCase);
     }
 
     public static String lower(String text) {
-        return map(text, Character::toLowerCase);
-    }
-
-    private static String map(String text, IntUnaryOperator change) {
-        for (int i = 0; i < text.length(); ) {
-            int c = text.codePointAt(i);
-            if (change.applyAsInt(c) != c) {
-                return mapFrom(text, i, change);
-            }
-            i += Character.charCount(c);
-        }
-        return text;
-    }
-
-    private static String mapFrom(String text, int start, IntUnaryOperator change) {
-        var result = new StringBuilder(text.length()).append(text, 0, start);
-        for (int i = start; i < text.length(); ) {
-            int c = text.codePointAt(i);
-            result.appendCodePoint(change.applyAsInt(c));
-            i += Character.charCount(c);
-        }
-        return result.toString();
+        return Texts.mapped(text, Character::toLowerCase);
     }
 
     private static String capitalize(String text) {

@@ -26,6 +26,17 @@ final class CollationFunctions {
                             return found == null ? null : collations.isVisible(found);
                         })
                 .one(
+                        "pg_database_collation_actual_version",
+                        (call, a) -> {
+                            var database = call.env().catalog().database(oid(a));
+                            if (database == null) {
+                                throw new SqlException(
+                                        SqlState.UNDEFINED_OBJECT,
+                                        "database with OID " + a + " does not exist");
+                            }
+                            return database.refreshed().collatorVersion();
+                        })
+                .one(
                         "pg_collation_actual_version",
                         (call, a) -> {
                             var collator =
