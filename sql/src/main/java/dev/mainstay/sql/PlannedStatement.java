@@ -149,6 +149,11 @@ record PlannedStatement(
     }
 
     @Override
+    public List<Integer> keyedTables() {
+        return CursorKeys.tables(plan, columns.size());
+    }
+
+    @Override
     public boolean returnsRows() {
         return plan.command() == Query.Command.SELECT || !columns.isEmpty();
     }

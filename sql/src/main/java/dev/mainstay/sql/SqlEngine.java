@@ -57,6 +57,7 @@ import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.TableApplier;
+import dev.mainstay.sql.system.LargeObjectRows;
 import dev.mainstay.sql.system.SystemCatalog;
 import dev.mainstay.sql.table.RowChangeTexts;
 import dev.mainstay.sql.table.SortedLoad;
@@ -138,7 +139,7 @@ public final class SqlEngine implements Engine {
                 analyzer,
                 display,
                 display,
-                new SystemCatalog(env),
+                new LargeObjectRows(env, new SystemCatalog(env)),
                 tables.activity(databaseOid),
                 new StoredSizes(transactions, tables, env),
                 changes.of(env),

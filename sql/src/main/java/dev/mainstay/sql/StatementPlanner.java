@@ -79,6 +79,7 @@ final class StatementPlanner {
             throw e;
         }
         if (source.isCursor()) {
+            query.isCursor = true;
             query.fractionWanted = Double.parseDouble(work.env().setting("cursor_tuple_fraction"));
         }
         var again = past.isUsed() ? new PlannedStatement.Analysis(source, variables) : null;
@@ -101,6 +102,9 @@ final class StatementPlanner {
         try {
             inliner.expandFrom(query);
             policies.apply(query);
+            if (query.isCursor) {
+                CursorKeys.addTo(query, columns.size());
+            }
             var plan = Planner.plan(query, context);
             accesses.addAll(inliner.accesses());
             accesses.addAll(policies.accesses());

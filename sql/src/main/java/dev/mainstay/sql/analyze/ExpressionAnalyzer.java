@@ -60,9 +60,10 @@ final class ExpressionAnalyzer {
             case Expression.GroupingFunc grouping -> AggregateAnalyzer.grouping(scope, grouping);
             case Expression.SetToDefault _ ->
                     throw syntaxError("DEFAULT is not allowed in this context", location);
-            case Expression.CurrentOfExpr _ ->
-                    throw SqlException.unsupported("WHERE CURRENT OF").at(location);
-            case Expression.NamedArgExpr _, Expression.ExprList _, Expression.GroupingSet _ ->
+            case Expression.CurrentOfExpr _,
+                    Expression.NamedArgExpr _,
+                    Expression.ExprList _,
+                    Expression.GroupingSet _ ->
                     throw syntaxError("syntax error", location);
             case Expression.MultiAssignRef _ ->
                     throw new SqlException(

@@ -54,7 +54,7 @@ final class FromAnalyzer {
             case RangeFunction function -> Item.of(FromFunctionAnalyzer.analyze(scope, function));
             case JoinExpr join -> JoinAnalyzer.analyze(scope, join);
             case TableRef.RangeTableFunc _ -> throw SqlException.unsupported("XMLTABLE");
-            case TableRef.RangeTableSample _ -> throw SqlException.unsupported("TABLESAMPLE");
+            case TableRef.RangeTableSample sample -> TableSampleAnalyzer.analyze(scope, sample);
         };
     }
 

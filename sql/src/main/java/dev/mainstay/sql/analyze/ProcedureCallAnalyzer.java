@@ -30,7 +30,11 @@ final class ProcedureCallAnalyzer {
                 scope.analysis.parameters.forgetVoid(parameter.number());
             }
         }
-        var procedure = withOutputs(scope, written);
+        var procedure = withOutputs(scope, written, RoutineKind.PROCEDURE);
+        if (!hasProcedure(scope, written)) {
+            // A function is found in the same way, and then refused as no procedure.
+            procedure = withOutputs(scope, written, RoutineKind.FUNCTION);
+        }
         var call = procedure == null ? written : withoutOutputs(scope, written, procedure);
         scope.analysis.procedureCall = call;
         boolean hasOutputs = hasOutputs(scope, written);
@@ -40,6 +44,11 @@ final class ProcedureCallAnalyzer {
         var item = new RowsFromItem(call, List.of());
         var from = new RangeFunction(false, false, false, List.of(item), null, List.of());
         return SelectAnalyzer.analyze(scope, SelectStmt.of(targets, List.of(from)));
+    }
+
+    private static boolean hasProcedure(QueryScope scope, FuncCall call) {
+        return scope.analysis.catalog.routines(call.funcname().getLast()).stream()
+                .anyMatch(routine -> routine.kind() == RoutineKind.PROCEDURE);
     }
 
     private static boolean hasOutputs(QueryScope scope, FuncCall call) {
@@ -55,8 +64,9 @@ final class ProcedureCallAnalyzer {
         return argument instanceof Expression.NamedArgExpr named ? named.arg() : argument;
     }
 
-    /// Returns a procedure with OUT parameters that matches the call's arguments, or null.
-    private static @Nullable Routine withOutputs(QueryScope scope, FuncCall call) {
+    /// Returns a routine with OUT parameters that matches the call's arguments, or null.
+    private static @Nullable Routine withOutputs(
+            QueryScope scope, FuncCall call, RoutineKind kind) {
         var catalog = scope.analysis.catalog;
         var name = call.funcname();
         var schemas = scope.analysis.searchPath;
@@ -66,7 +76,7 @@ final class ProcedureCallAnalyzer {
         }
         for (int schema : schemas) {
             for (var routine : catalog.routines(name.getLast())) {
-                if (routine.kind() == RoutineKind.PROCEDURE
+                if (routine.kind() == kind
                         && routine.namespace() == schema
                         && routine.parameters().stream()
                                 .anyMatch(p -> p.mode() == ParameterMode.OUT)

@@ -237,8 +237,8 @@ final class UpdatableViews {
         if (query.hasSetReturning) {
             return "Views that return set-returning functions";
         }
-        return query.from.size() == 1 && query.from.getFirst() instanceof FromItem.Entry
-                ? null
+        return query.from.size() == 1 && query.from.getFirst() instanceof FromItem.Entry only
+                ? (only.sample() == null ? null : "Views containing TABLESAMPLE")
                 : "Views that do not select from a single table or view";
     }
 

@@ -46,6 +46,9 @@ final class UpdateAnalyzer {
     /// Analyzes WHERE, and puts the conditions of a written view before it.
     static @Nullable Expr where(
             QueryScope scope, TargetTables.WriteTarget table, @Nullable Expression written) {
+        if (written instanceof Expression.CurrentOfExpr current) {
+            return CurrentOfAnalyzer.analyze(scope, table, current);
+        }
         var condition =
                 written == null
                         ? null

@@ -12,9 +12,9 @@
 /// **Statements:** [StatementAnalyzer], [SelectAnalyzer], [SetOperationAnalyzer], [InsertAnalyzer],
 /// [UpdateAnalyzer], [DeleteAnalyzer], [MergeAnalyzer], [ProcedureCallAnalyzer].
 ///
-/// **FROM and WITH:** [FromAnalyzer], [JoinAnalyzer], [FromFunctionAnalyzer], [RangeTable],
-/// [PastTables], [NamespaceItem], [ViewExpander], [CteAnalyzer], [CteItem], [SearchCycleClauses],
-/// [SearchCycleRewrite].
+/// **FROM and WITH:** [FromAnalyzer], [JoinAnalyzer], [TableSampleAnalyzer], [CurrentOfAnalyzer],
+/// [FromFunctionAnalyzer], [RangeTable], [PastTables], [NamespaceItem], [ViewExpander],
+/// [CteAnalyzer], [CteItem], [SearchCycleClauses], [SearchCycleRewrite].
 ///
 /// **Other clauses:** [TargetListAnalyzer], [ResultColumnNames], [ColumnOrigins],
 /// [GroupByAnalyzer], [GroupingCheck], [SortClauseAnalyzer], [SortItemOrder], [SortOperators],

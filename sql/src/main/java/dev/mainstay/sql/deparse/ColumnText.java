@@ -73,7 +73,7 @@ final class ColumnText {
 
     private static int hiding(DeparseLevel level, Query.FromItem item, int entry, int outer) {
         return switch (item) {
-            case Query.FromItem.Entry(int found) -> found == entry ? outer : 0;
+            case Query.FromItem.Entry(int found, _) -> found == entry ? outer : 0;
             case Query.FromItem.Join join -> {
                 boolean hides =
                         outer == 0

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.deparse;
 
+import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
@@ -9,6 +10,7 @@ import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /// Writes the FROM clause.
 final class FromText {
@@ -38,8 +40,24 @@ final class FromText {
 
     private void item(FromItem item) {
         switch (item) {
-            case FromItem.Entry(int entry) -> table(entry);
+            case FromItem.Entry(int entry, var sample) -> {
+                table(entry);
+                if (sample instanceof Expr.FunctionCall method) {
+                    sample(method);
+                }
+            }
             case FromItem.Join join -> join(join);
+        }
+    }
+
+    private void sample(Expr.FunctionCall method) {
+        out.add(
+                " TABLESAMPLE "
+                        + Objects.requireNonNull(BuiltInProcedures.of(method.function())).name());
+        for (int i = 0; i < method.arguments().size(); i++) {
+            out.add(i == 0 ? " (" : " REPEATABLE (");
+            ExpressionText.write(out, method.arguments().get(i), false);
+            out.add(")");
         }
     }
 

@@ -42,7 +42,7 @@ record ValueHash(@Nullable Long seed) {
             case Oids.BPCHAR -> text(Texts.trimBlanks((String) value));
             case Oids.CITEXT -> text(Texts.mapped((String) value, Character::toLowerCase));
             case Oids.OIDVECTOR -> oids((PgArray) value);
-            case Oids.TID -> tid(RowId.number(value));
+            case Oids.TID -> tid(RowId.hash(value));
             case Oids.MACADDR, Oids.MACADDR8 -> bytes(type.codec().encode(value));
             default -> ofValue(type, value);
         };

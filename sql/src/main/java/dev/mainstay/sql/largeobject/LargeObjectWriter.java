@@ -48,10 +48,7 @@ public final class LargeObjectWriter {
 
     /// Creates an empty object. Returns false if the oid is taken.
     boolean create(int oid, int owner, CatalogView catalog) {
-        transaction.store().awaitFormat();
-        if (!transaction.store().allows(Feature.LARGE_OBJECTS)) {
-            throw Feature.LARGE_OBJECTS.unavailable();
-        }
+        transaction.store().require(Feature.LARGE_OBJECTS);
         keepRole(owner, catalog);
         var key = lockKey(oid);
         if (transaction.getNewest(key) != null) {

@@ -12,6 +12,7 @@ import dev.mainstay.sql.function.extension.TrigramFunctions;
 import dev.mainstay.sql.function.extension.UuidFunctions;
 import dev.mainstay.sql.function.format.FormatFunctions;
 import dev.mainstay.sql.function.json.JsonFunctions;
+import dev.mainstay.sql.function.number.SampleFunctions;
 import dev.mainstay.sql.function.search.TextSearchFunctions;
 import dev.mainstay.sql.function.session.LockFunctions;
 import dev.mainstay.sql.function.session.SequenceFunctions;
@@ -39,6 +40,7 @@ public final class FunctionLibrary implements Builtins.Library {
         MemberFunctions.register(builtins);
         SlotFunctions.register(builtins);
         RecoveryFunctions.register(builtins);
+        SampleFunctions.register(builtins);
         ScalarFunctions.register(builtins);
         SequenceFunctions.register(builtins);
         SessionFunctions.register(builtins);

@@ -58,6 +58,8 @@ final class FastPath {
     private static boolean isPlain(Query query) {
         return query.range.size() == 1
                 && query.from.size() == 1
+                && query.from.getFirst() instanceof Query.FromItem.Entry only
+                && only.sample() == null
                 && query.command != Query.Command.INSERT
                 && query.command != Query.Command.MERGE
                 && query.viewChecks.isEmpty()

@@ -54,7 +54,8 @@ final class JoinTreeBuilder {
 
     private JoinTree item(Query.FromItem item, NameScope scope, boolean isNullable) {
         return switch (item) {
-            case Query.FromItem.Entry e -> entry(e.entry() + scope.offset, isNullable);
+            case Query.FromItem.Entry e ->
+                    SampleCondition.attach(entry(e.entry() + scope.offset, isNullable), e, scope);
             case Query.FromItem.Join join -> {
                 var tree = join(join, scope, isNullable);
                 if (join.entry() != 0) {

@@ -87,6 +87,7 @@ final class MinMaxByIndex {
                 && !level.isVolatile
                 && query.from.size() == 1
                 && query.from.getFirst() instanceof Query.FromItem.Entry entry
+                && entry.sample() == null
                 && canReadAgain(query.range.get(entry.entry() - 1));
     }
 

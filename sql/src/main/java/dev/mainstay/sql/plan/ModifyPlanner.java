@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.kind.RelationKind;
@@ -269,16 +270,27 @@ final class ModifyPlanner {
 
         private final RowLayout below;
 
+        /// False for checks, which run before the row is stored.
+        private boolean isReturning;
+
         ReturningResolver(RowLayout below) {
             this.below = below;
         }
 
         List<Expr> all(List<Expr> expressions) {
+            isReturning = true;
             return ExprTree.map(expressions, this::apply);
         }
 
         private Expr apply(Expr expression) {
             if (expression instanceof Expr.Var column) {
+                int system = Plan.Modify.WRITTEN_SYSTEM_COLUMNS.indexOf(column.attribute());
+                if (system >= 0
+                        && column.entry() == entry
+                        && isReturning
+                        && table.oid() != BuiltInObjects.ETCD_KEYS) {
+                    return new Expr.Slot(0, table.columns().size() + 1 + system, column.type(), -1);
+                }
                 return column.entry() == entry
                         ? stored(column, 0)
                         : new Expr.Slot(1, below.indexOf(column), column.type(), column.typmod());

@@ -77,6 +77,8 @@ final class QueryWalk {
             from(join.left(), depth);
             from(join.right(), depth);
             walk(join.condition(), depth);
+        } else {
+            walk(((Query.FromItem.Entry) item).sample(), depth);
         }
     }
 

@@ -28,7 +28,7 @@
 /// - Parameters and SQL functions: [ParameterSensitivity], [FunctionInlining].
 /// - Scans: [FromPlanner], [ScanPlanner], [BaseTable], [IndexExpressions], [IndexMatcher],
 ///   [TokenMatcher], [IndexUse], [IndexBoundValues], [LikePrefix], [IndexPaths], [EntryColumns],
-///   [OrPaths], [TidMatcher], [SystemScanKeys].
+///   [OrPaths], [TidMatcher], [SampleCondition], [SystemScanKeys].
 /// - Joins: [Clause], [EquivalenceClass], [EquivalenceClasses], [OuterJoin], [JoinRules],
 ///   [JoinRelation], [JoinPaths], [Path], [PathPruning], [MergeJoinPaths], [Uniqueness],
 ///   [LoopCaching].

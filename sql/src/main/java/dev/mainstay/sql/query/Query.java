@@ -66,6 +66,9 @@ public final class Query {
     /// The fraction of the result that the client is expected to fetch; less than 1 for a cursor.
     public double fractionWanted = 1;
 
+    /// Whether the query is that of DECLARE CURSOR.
+    public boolean isCursor;
+
     public final List<RowMark> rowMarks = new ArrayList<>();
 
     /// A tree of UNION, INTERSECT and EXCEPT over subqueries in the range table. If it is set,
@@ -163,7 +166,12 @@ public final class Query {
 
     public sealed interface FromItem {
 
-        record Entry(int entry) implements FromItem {}
+        /// @param sample TABLESAMPLE, as a call of its method with the percentage and the seed
+        record Entry(int entry, @Nullable Expr sample) implements FromItem {
+            public Entry(int entry) {
+                this(entry, null);
+            }
+        }
 
         /// A join. `entry` is the index of its [RangeEntry.Join] in the range table, or 0.
         record Join(

@@ -60,6 +60,8 @@ public final class QueryTree {
             eachOfFrom(join.left(), to);
             eachOfFrom(join.right(), to);
             optional(join.condition(), to);
+        } else {
+            optional(((Query.FromItem.Entry) item).sample(), to);
         }
     }
 
@@ -119,7 +121,8 @@ public final class QueryTree {
 
     private static Query.FromItem rewrite(Query.FromItem item, UnaryOperator<Expr> by) {
         return switch (item) {
-            case Query.FromItem.Entry _ -> item;
+            case Query.FromItem.Entry(int entry, var sample) ->
+                    new Query.FromItem.Entry(entry, rewrite(sample, by));
             case Query.FromItem.Join(var kind, var left, var right, var condition, int entry) ->
                     new Query.FromItem.Join(
                             kind,

@@ -111,7 +111,7 @@ public interface KeyEncoder {
                     (sink, value) -> sink.int4((Integer) value ^ Integer.MIN_VALUE);
             case Oids.INT8, Oids.TIME, Oids.TIMESTAMP, Oids.TIMESTAMPTZ, Oids.MONEY ->
                     (sink, value) -> sink.int8((Long) value ^ Long.MIN_VALUE);
-            case Oids.TID -> (sink, value) -> sink.int8(RowId.number(value));
+            case Oids.TID -> (sink, value) -> sink.int8(RowId.number(value, "an index on"));
             case Oids.XID8, Oids.PG_LSN, Oids.MACADDR, Oids.MACADDR8 ->
                     (sink, value) -> sink.int8((Long) value);
             case Oids.JSONB -> (sink, value) -> JsonbKeys.write(sink, (Json) value, Collator.C);

@@ -1,13 +1,15 @@
 package dev.mainstay.sql.row;
 
 import dev.mainstay.sql.type.PgType;
+import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes a table's rows. Immutable. A row consists of:
 ///
-/// - a byte for the format: 1, or 2 if the row has a [LargeValue];
+/// - a byte for the format: 1, or 2 if the row has a [LargeValue]; plus 4 if the row ends with its
+///   `xmin` in four bytes;
 /// - the number of columns as a varint. Columns that were added later read as their missing value;
 /// - the null bitmap, lowest bit first;
 /// - the fixed-size columns, which take their space even when NULL;
@@ -19,6 +21,7 @@ public final class RowCodec implements RowFormat {
 
     private static final int FORMAT = 1;
     private static final int FORMAT_WITH_REFERENCES = 2;
+    private static final int WITH_XMIN = 4;
 
     private final ValueFormat[] forms;
     private final @Nullable Object[] missing;
@@ -169,7 +172,7 @@ public final class RowCodec implements RowFormat {
 
     /// Returns how many low bits of the row's lengths are flags.
     private static int flagBits(byte[] bytes, int offset) {
-        return bytes[offset] == FORMAT ? 0 : 1;
+        return (bytes[offset] & FORMAT) != 0 ? 0 : 1;
     }
 
     @Override
@@ -203,7 +206,23 @@ public final class RowCodec implements RowFormat {
 
     @Override
     public boolean hasLargeValues(byte[] bytes, int offset) {
-        return bytes[offset] == FORMAT_WITH_REFERENCES;
+        return (bytes[offset] & FORMAT_WITH_REFERENCES) != 0;
+    }
+
+    /// Returns an encoded row with an `xmin` of its own.
+    public static byte[] withXmin(byte[] row, long xmin) {
+        var longer =
+                ByteBuffer.allocate(row.length + Integer.BYTES).put(row).putInt((int) xmin).array();
+        longer[0] |= WITH_XMIN;
+        return longer;
+    }
+
+    public static boolean hasXmin(byte[] bytes, int offset) {
+        return (bytes[offset] & WITH_XMIN) != 0;
+    }
+
+    public static long xmin(byte[] bytes) {
+        return Integer.toUnsignedLong(ByteBuffer.wrap(bytes).getInt(bytes.length - Integer.BYTES));
     }
 
     @Override
@@ -213,7 +232,7 @@ public final class RowCodec implements RowFormat {
         }
         int count = count(row, 0);
         int at = 1 + varintBytes(count) + (count + 7) / 8 + fixed[count];
-        while (at < row.length) {
+        while (at < row.length - (hasXmin(row, 0) ? Integer.BYTES : 0)) {
             int header = readVarint(row, at);
             at += varintBytes(header);
             if ((header & 1) != 0) {
@@ -230,7 +249,8 @@ public final class RowCodec implements RowFormat {
     }
 
     private static int count(byte[] bytes, int offset) {
-        if (bytes[offset] != FORMAT && bytes[offset] != FORMAT_WITH_REFERENCES) {
+        int format = bytes[offset] & ~WITH_XMIN;
+        if (format != FORMAT && format != FORMAT_WITH_REFERENCES) {
             throw new IllegalStateException("unknown format of rows: " + bytes[offset]);
         }
         return readVarint(bytes, offset + 1);

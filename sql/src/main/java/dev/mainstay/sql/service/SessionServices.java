@@ -16,4 +16,5 @@ public record SessionServices(
         SubscriptionWorkers subscriptionWorkers,
         MemberSettings memberSettings,
         LargeObjectHost largeObjects,
+        CursorPositions cursors,
         Progress progress) {}

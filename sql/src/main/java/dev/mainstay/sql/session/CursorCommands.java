@@ -11,6 +11,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Rows;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Executes DECLARE, FETCH, MOVE and CLOSE.
@@ -56,6 +57,8 @@ final class CursorCommands {
                         statement.isBinary() ? BINARY : TEXT,
                         new Portal.Options(statement.isBinary(), statement.isHold(), isScroll),
                         context.portals.newNumber());
+        portal.keyedTables = Objects.requireNonNull(compiled.prepared()).keyedTables();
+        portal.declared = context.transaction().moves().now();
         context.portals.add(portal);
         portal.start(dispatcher.start(query, arguments));
         context.suspend(portal);

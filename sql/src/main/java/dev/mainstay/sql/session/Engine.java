@@ -158,6 +158,11 @@ public interface Engine {
 
         boolean returnsRows();
 
+        /// Returns the tables whose row keys a cursor's rows have behind the result columns.
+        default List<Integer> keyedTables() {
+            return List.of();
+        }
+
         /// Whether the statement reads the relation and writes nothing, so that it runs only as its
         /// rows are fetched.
         boolean isQueryOf(int relation);

@@ -3,9 +3,12 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.store.RowBuffer;
+import dev.mainstay.sql.txn.RowMoves;
 import dev.mainstay.sql.txn.SnapshotTooOld;
 import dev.mainstay.sql.txn.StatementSnapshot;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A statement with its arguments, ready to run or partly read. Bind and DECLARE create portals.
@@ -43,6 +46,15 @@ final class Portal {
 
     /// The snapshot to resume with after other statements have run.
     @Nullable StatementSnapshot snapshot;
+
+    /// The tables whose row keys follow the columns of a cursor's rows, and when the cursor was
+    /// declared. WHERE CURRENT OF needs both.
+    List<Integer> keyedTables = List.of();
+
+    RowMoves.@Nullable Moment declared;
+
+    /// The keys of the current row.
+    private @Nullable Object[] keys = Session.NO_ARGUMENTS;
 
     private @Nullable RunningStatement running;
     private @Nullable RowBuffer kept;
@@ -110,8 +122,26 @@ final class Portal {
         return position == 0;
     }
 
+    /// Returns the current row's key in one of [#keyedTables]; null on the null side of a join.
+    byte @Nullable [] currentKey(int index) {
+        return (byte[]) keys[index];
+    }
+
+    private @Nullable Object @Nullable [] takeKeys(@Nullable Object @Nullable [] row) {
+        if (row == null || keyedTables.isEmpty()) {
+            return row;
+        }
+        int width = Objects.requireNonNull(columns()).size();
+        keys = Arrays.copyOfRange(row, width, row.length);
+        return Arrays.copyOf(row, width);
+    }
+
     /// Moves forward and returns the row, or null after the last row.
     @Nullable Object @Nullable [] next() {
+        return takeKeys(advance());
+    }
+
+    private @Nullable Object @Nullable [] advance() {
         if (isAtEnd) {
             return null;
         }
@@ -192,7 +222,7 @@ final class Portal {
         } else if (position > 0) {
             position--;
         }
-        return position == 0 ? null : stored.row(position - 1);
+        return position == 0 ? null : takeKeys(stored.row(position - 1));
     }
 
     /// Moves to before the first row.

@@ -139,6 +139,7 @@ final class SessionContext {
                         new SubscriptionSignals(this),
                         new AlterNode(this),
                         new SessionLargeObjects(this),
+                        new SessionCursorPositions(this),
                         progress);
         this.engineServices = node.engine().services(env, databaseOid);
         this.interrupts = new InterruptScope(this);

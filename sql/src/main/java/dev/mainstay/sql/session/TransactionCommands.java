@@ -42,12 +42,14 @@ final class TransactionCommands {
             }
             case ROLLBACK_TO -> rollbackTo(name);
             case PREPARE -> prepare(statement);
-            case COMMIT_PREPARED, ROLLBACK_PREPARED ->
-                    throw new SqlException(
-                            SqlState.UNDEFINED_OBJECT,
-                            "prepared transaction with identifier \""
-                                    + statement.gid()
-                                    + "\" does not exist");
+            case COMMIT_PREPARED, ROLLBACK_PREPARED -> {
+                context.dispatcher.checkAlone(CommandTag.of(statement));
+                throw new SqlException(
+                        SqlState.UNDEFINED_OBJECT,
+                        "prepared transaction with identifier \""
+                                + statement.gid()
+                                + "\" does not exist");
+            }
         };
     }
 
@@ -107,7 +109,10 @@ final class TransactionCommands {
     }
 
     private RunningStatement prepare(TransactionStmt statement) {
-        if (!context.block.isOpen()) {
+        boolean isFailed = context.block.state() == TransactionBlock.State.FAILED;
+        if (!context.block.isOpen() && !isFailed && context.isInMultiStatementQuery) {
+            context.warn(SqlState.NO_ACTIVE_SQL_TRANSACTION, "there is no transaction in progress");
+        } else if (!context.block.isOpen()) {
             end(statement, "PREPARE TRANSACTION", false);
             return RunningStatement.done("ROLLBACK");
         }

@@ -29,7 +29,7 @@ public final class SystemCatalog implements SystemTables {
         var described = env.catalog().relation(relation);
         var table = described == null ? null : TABLES.get(name(described));
         var rows = new ArrayList<@Nullable Object[]>();
-        var scan = new SystemScan(pins, env, rows::add);
+
         if (described != null && described.sequence() != null) {
             var state = env.engine().sequences().state(relation);
             rows.add(
@@ -39,13 +39,9 @@ public final class SystemCatalog implements SystemTables {
                             .flag(state.isCalled())
                             .build());
         } else if (table != null) {
-            table.read(scan);
+            table.read(new SystemScan(pins, env, rows::add));
         }
-        var stored =
-                described == null || described.sequence() != null
-                        ? null
-                        : LargeObjectRows.of(name(described), scan, rows);
-        return stored == null ? rows.iterator() : stored;
+        return rows.iterator();
     }
 
     private static String name(Relation relation) {

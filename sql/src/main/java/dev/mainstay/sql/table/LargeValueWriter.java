@@ -2,6 +2,7 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.row.LargeValueSink;
 import dev.mainstay.sql.txn.Feature;
@@ -21,11 +22,13 @@ final class LargeValueWriter implements LargeValueSink {
     private final TableLayout layout;
     private final Transaction transaction;
     private final RowNumbers numbers;
+    private final LastWrite lastWrite;
     private final int rowBytesMax;
 
-    LargeValueWriter(TableLayout layout, Transaction transaction, RowNumbers numbers) {
+    LargeValueWriter(TableLayout layout, Execution execution, RowNumbers numbers) {
         this.layout = layout;
-        this.transaction = transaction;
+        transaction = execution.transaction();
+        lastWrite = LastWrite.of(execution);
         this.numbers = numbers;
         var store = transaction.store();
         rowBytesMax = store.allows(Feature.LARGE_VALUES) ? store.rowBytesMax() : Integer.MAX_VALUE;
@@ -33,13 +36,13 @@ final class LargeValueWriter implements LargeValueSink {
 
     /// Encodes a new row. Its references belong to another row, as in a table rewrite, so their
     /// values are copied.
-    byte[] encodeNew(@Nullable Object[] row) {
-        return encode(LargeValue.resolve(row, _ -> true));
+    byte[] encodeNew(byte[] key, @Nullable Object[] row) {
+        return encode(key, LargeValue.resolve(row, _ -> true));
     }
 
     /// Encodes a row that [#keepUnchanged] has returned.
-    byte[] encode(@Nullable Object[] row) {
-        return layout.codec().encode(row, this);
+    byte[] encode(byte[] key, @Nullable Object[] row) {
+        return lastWrite.put(layout, key, layout.codec().encode(row, this));
     }
 
     /// Returns the next version of a row, with the old references for all unchanged large values.

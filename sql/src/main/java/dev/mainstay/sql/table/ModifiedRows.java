@@ -14,6 +14,7 @@ import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Runs INSERT, UPDATE or DELETE; PostgreSQL's counterpart is `nodeModifyTable.c`. Writes a row for
@@ -29,6 +30,8 @@ final class ModifiedRows implements Rows {
     private final ForeignKeyChecks foreignKeys;
     private final Evaluator[] values;
     private final Evaluator[] returning;
+    private final LastWrite lastWrite;
+    private final UnaryOperator<@Nullable Object[]> withSystemColumns;
     private final RowLock lock;
     private final RowLockMode strength;
     private final @Nullable PrefetchedRows prefetched;
@@ -55,6 +58,8 @@ final class ModifiedRows implements Rows {
         input = execution.open(plan.input());
         values = Evaluators.compile(plan.values(), execution);
         returning = LargeValues.compile(plan.returning(), execution);
+        lastWrite = LastWrite.of(execution);
+        withSystemColumns = lastWrite.forReturning(plan);
         boolean isInsert = plan.command() == Query.Command.INSERT;
         // For a BEFORE trigger PostgreSQL locks the row as if every column of SET changed.
         boolean isRewrite =
@@ -120,9 +125,10 @@ final class ModifiedRows implements Rows {
         if (written == null) {
             return null;
         }
+        @Nullable Object[] whole = withSystemColumns.apply(written);
         @Nullable Object[] output = new @Nullable Object[returning.length];
         for (int i = 0; i < output.length; i++) {
-            output[i] = returning[i].value(written, row);
+            output[i] = returning[i].value(whole, row);
         }
         return output;
     }
@@ -140,6 +146,7 @@ final class ModifiedRows implements Rows {
                 if (updated == null) {
                     conflict.downgradeLock(clash);
                 }
+                lastWrite.markUpserted();
                 return updated;
             }
         }
@@ -176,6 +183,7 @@ final class ModifiedRows implements Rows {
         @Nullable Object[] before = lock.lockedRow();
         if (plan.command() == Query.Command.DELETE) {
             lock.recordVersion();
+            lastWrite.deleted(lock.key(), lock.lockedVersion());
             return evaluateReturning(delete(lock.key(), before), row);
         }
         @Nullable Object[] now = before.clone();

@@ -205,9 +205,14 @@ final class RowLock implements AutoCloseable {
         return key;
     }
 
+    /// Returns the version that was locked last.
+    StoredRow lockedVersion() {
+        return Objects.requireNonNull(newest, "no row is locked");
+    }
+
     /// Returns all columns of the row that was locked last.
     @Nullable Object[] lockedRow() {
-        return decoded(Objects.requireNonNull(newest, "no row is locked"));
+        return decoded(lockedVersion());
     }
 
     private @Nullable Object[] decoded(StoredRow row) {

@@ -4,12 +4,14 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.TidLookup;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.row.EtcdRows;
 import dev.mainstay.sql.row.LargeValue;
+import dev.mainstay.sql.row.RowCodec;
 import dev.mainstay.sql.row.RowFormat;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.RowId;
 import java.util.function.IntPredicate;
@@ -20,11 +22,12 @@ import org.jspecify.annotations.Nullable;
 final class ScanProjection {
 
     private static final int WHOLE = 0;
-    private static final int XMIN = -2;
+    static final int XMIN = -2;
+    private static final int XMAX = -4;
     private static final int TABLE = -6;
 
     private final TableLayout layout;
-    private final Transaction transaction;
+
     private final RowFormat codec;
     private final int[] columns;
 
@@ -45,7 +48,9 @@ final class ScanProjection {
         chunks = source.chunks();
         isFiltered = column -> filter != null && LargeValues.uses(filter, 0, column);
         layout = source.layout();
-        transaction = source.transaction();
+        for (int column : columns) {
+            checkAllowed(column, source.transaction());
+        }
         codec = source.format();
         this.columns = columns;
         isWide = columns.length > 4;
@@ -104,26 +109,32 @@ final class ScanProjection {
             case WHOLE -> whole(key, value, offset);
             case Plan.ROW_KEY -> key;
             case Plan.ROW_REVISION -> revision;
-            case TidLookup.CTID -> new RowId(Bytes.wrap(key), version(key, revision));
-            case XMIN -> {
-                // The commit assigns the revision.
-                if (revision == 0) {
-                    throw SqlException.unsupported(
-                            "xmin of a row that this transaction has written");
-                }
-                yield revision & 0xFFFF_FFFFL;
-            }
+            case TidLookup.CTID -> RowId.of(key, value, offset);
+            case XMIN -> codec instanceof EtcdRows ? xmin(revision) : xmin(value, offset, revision);
+            case XMAX -> 0L;
             case TABLE -> (long) layout.table().oid();
             default -> throw SqlException.unsupported("this system column");
         };
     }
 
-    /// A row of a private range gets a revision when it is sent ahead, even while a statement reads
-    /// it. So that revision does not identify the version.
-    private Object version(byte[] key, long revision) {
-        return revision == 0 || transaction.isPrivate(key)
-                ? transaction.snapshots().current()
-                : revision;
+    /// Refuses `ctid` while an older node could not read a table that stores it.
+    static void checkAllowed(int column, Transaction transaction) {
+        if (column == TidLookup.CTID) {
+            transaction.store().require(Feature.SYSTEM_COLUMNS);
+        }
+    }
+
+    /// Returns the `xmin` that a row carries (see [LastWrite]), or else that of its revision.
+    static long xmin(byte[] value, int offset, long revision) {
+        return RowCodec.hasXmin(value, offset) ? RowCodec.xmin(value) : xmin(revision);
+    }
+
+    private static long xmin(long revision) {
+        if (revision == 0) {
+            throw SqlException.unsupported("xmin of a row that this transaction has written")
+                    .withHint("Write the row with RETURNING xmin.");
+        }
+        return revision & 0xFFFF_FFFFL;
     }
 
     private PgRecord whole(byte[] key, byte[] value, int offset) {

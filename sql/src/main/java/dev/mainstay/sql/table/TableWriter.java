@@ -71,7 +71,7 @@ final class TableWriter {
         inserted = transaction.tables().insertedRows(layout.table().storage());
         violations = new ConstraintViolations(layout, execution);
         deferrable = new DeferrableKeys(layout, execution, foreignKeys);
-        largeValues = new LargeValueWriter(layout, transaction, numbers);
+        largeValues = new LargeValueWriter(layout, execution, numbers);
         triggers = foreignKeys.triggers(layout);
         primary =
                 layout.primary() == null
@@ -229,7 +229,7 @@ final class TableWriter {
     void encodeRewritten(@Nullable Object[] row, BiConsumer<byte[], byte[]> store) {
         var key =
                 primary == null ? nextNumberedKey() : primary.uniqueKey(sink, primary.values(row));
-        store.accept(key, largeValues.encodeNew(row));
+        store.accept(key, largeValues.encodeNew(key, row));
     }
 
     void countInserted(long rows) {
@@ -257,7 +257,7 @@ final class TableWriter {
             lockUniqueKey(primary.keys(), values, key);
             transaction.moves().inserted(key);
         }
-        transaction.put(key, largeValues.encodeNew(row));
+        transaction.put(key, largeValues.encodeNew(key, row));
         for (var builder : entries) {
             if (builder.covers(row)) {
                 add(builder, row, key);
@@ -412,7 +412,7 @@ final class TableWriter {
             }
         }
         @Nullable Object[] stored = largeValues.keepUnchanged(before, now);
-        transaction.put(newKey, largeValues.encode(stored));
+        transaction.put(newKey, largeValues.encode(newKey, stored));
         for (var builder : entries) {
             if (!Arrays.equals(key, newKey) || !builder.hasSameInputs(before, now)) {
                 replace(builder, key, before, newKey, now);

@@ -66,8 +66,8 @@ final class TidScan implements Rows {
                 if (isOfTable(id.key().bytes())) {
                     found.add(id.key());
                 }
-            } else if (tid != null) {
-                throw RowId.unsupported();
+            } else if (tid != null && !tid.equals(RowId.BEFORE_ALL)) {
+                throw RowId.notComparable();
             }
         }
         return found.iterator();

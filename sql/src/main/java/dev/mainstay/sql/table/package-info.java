@@ -7,7 +7,7 @@
 ///   [RowNumbers].
 /// - Values outside their rows: [LargeValues], [LargeValueWriter].
 /// - Scans: [ScanSource], [TableScan], [IndexScan], [IndexSeeks], [IndexRange], [ScanProjection],
-///   [EntryProjection], [RowBitmap], [TidScan].
+///   [LastWrite], [EntryProjection], [RowBitmap], [TidScan].
 /// - GIN, GiST, hash and BRIN: [TokenScan], [FoundRows], [TokenIndexWriter], [IndexWriter],
 ///   [ExclusionCheck].
 /// - Row locks: [LockedRows], [RowLock], [RecheckRun], [PrefetchedRows].

@@ -33,6 +33,14 @@ public interface ReplicatedStore {
     /// Does not wait.
     boolean allows(Feature feature);
 
+    /// Fails with 55000 unless the cluster allows the feature.
+    default void require(Feature feature) {
+        awaitFormat();
+        if (!allows(feature)) {
+            throw feature.unavailable();
+        }
+    }
+
     /// Waits until the members of a new cluster have agreed on a format that includes SQL. Fails
     /// with 57P03 if they do not.
     default void awaitFormat() {}

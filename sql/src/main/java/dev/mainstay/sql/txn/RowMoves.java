@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -112,7 +113,46 @@ public final class RowMoves {
     /// Other rows may have had the key in the meantime and left markers of their own. So only the
     /// first marker counts, and only if the row existed until then.
     public @Nullable Move find(byte[] row, long since) {
-        long from = Math.max(since, snapshotRevision());
+        return findAfter(row, Math.max(since, snapshotRevision()));
+    }
+
+    /// What a statement sees: the commits up to a revision, and its transaction's earlier commands.
+    public record Moment(long revision, int command) {}
+
+    public Moment now() {
+        return new Moment(snapshotRevision(), transaction.currentCommand());
+    }
+
+    /// Returns the key under which the current statement sees a row that had the key `row` at an
+    /// earlier moment of this transaction. Returns null if the row has been deleted.
+    ///
+    /// @param isLocked whether the row was locked when its key was read
+    public byte @Nullable [] follow(byte[] row, Moment then, boolean isLocked) {
+        var key = row;
+        long from = then.revision;
+        boolean isSafe = isLocked || transaction.buffer.seenBy(row, then.command) != null;
+        while (!isSafe && from < snapshotRevision()) {
+            Interrupts.check();
+            var move = findAfter(key, from);
+            if (move == null || move.revision > snapshotRevision()) {
+                break;
+            }
+            if (move.to == null) {
+                return null;
+            }
+            key = move.to;
+            from = move.revision;
+        }
+        var own = transaction.buffer.seenBy(key(key), transaction.currentCommand());
+        // A marker from before that moment is about a former row with this key.
+        if (own == null || transaction.buffer.seenBy(key(key), then.command) != null) {
+            return key;
+        }
+        var to = own.value();
+        return to == null || to.length == 0 ? null : to;
+    }
+
+    private @Nullable Move findAfter(byte[] row, long from) {
         var now = store.record(row);
         if (privateRanges.contains(row) || (now != null && ReadSet.revision(now) <= from)) {
             return null;

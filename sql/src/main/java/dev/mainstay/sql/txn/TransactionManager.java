@@ -253,10 +253,7 @@ public final class TransactionManager {
 
     /// Fails with 55000 unless the cluster allows the feature.
     public void require(Feature feature) {
-        store.awaitFormat();
-        if (!store.allows(feature)) {
-            throw feature.unavailable();
-        }
+        store.require(feature);
     }
 
     /// Returns the registry of this node's lock owners.

@@ -98,6 +98,10 @@ final class SystemCodecs {
             if (!text.startsWith("(") || comma < 0 || end < 0) {
                 throw InputErrors.invalidSyntax("tid", text);
             }
+            var id = RowId.parse(text.substring(1, comma), text.substring(comma + 1, end));
+            if (id != null) {
+                return id;
+            }
             long block = number(text, 1, comma);
             long row = number(text, comma + 1, end);
             if (row < 0 || row > 0xFFFF) {
@@ -108,14 +112,12 @@ final class SystemCodecs {
 
         @Override
         public int compare(Object a, Object b) {
-            return a instanceof RowId x && b instanceof RowId y
-                    ? x.compareTo(y)
-                    : Long.compare(RowId.number(a), RowId.number(b));
+            return RowId.compare(a, b);
         }
 
         @Override
         public int hash(Object value) {
-            return Long.hashCode(RowId.number(value));
+            return Long.hashCode(RowId.hash(value));
         }
 
         private static long number(String text, int start, int end) {
@@ -135,19 +137,31 @@ final class SystemCodecs {
 
         @Override
         public String format(Object value, Formats formats) {
-            long tid = RowId.number(value);
+            if (value instanceof RowId id) {
+                return id.text();
+            }
+            long tid = (long) value;
             return "(" + (tid >>> BLOCK_SHIFT) + "," + (tid & 0xFFFF) + ")";
         }
 
         @Override
         public Object decode(byte[] binary, int typmod) {
+            var id = RowId.load(binary);
+            if (id != null) {
+                return id;
+            }
             var in = BinaryInput.fixed(binary, 6);
             return (in.getInt() & 0xFFFF_FFFFL) << BLOCK_SHIFT | (in.getShort() & 0xFFFF);
         }
 
         @Override
+        public byte[] store(Object value) {
+            return value instanceof RowId id ? id.store() : encode(value);
+        }
+
+        @Override
         public byte[] encode(Object value) {
-            long tid = RowId.number(value);
+            long tid = RowId.number(value, "the binary form of");
             return ByteBuffer.allocate(6)
                     .putInt((int) (tid >>> BLOCK_SHIFT))
                     .putShort((short) tid)

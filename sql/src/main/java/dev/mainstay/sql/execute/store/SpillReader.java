@@ -55,7 +55,8 @@ final class SpillReader {
             case SpillTag.UUID -> new UUID(fixed(), fixed());
             case SpillTag.INTERVAL -> new Interval((int) signed(), (int) signed(), signed());
             case SpillTag.TIMETZ -> new TimeTz(signed(), (int) signed());
-            case SpillTag.ROW_ID -> new RowId(Bytes.wrap(array()), Objects.requireNonNull(value()));
+            case SpillTag.ROW_ID ->
+                    new RowId(Bytes.wrap(array()), (long) Objects.requireNonNull(value()));
             case SpillTag.ARRAY -> pgArray();
             case SpillTag.ROW -> pgRecord();
             case SpillTag.CODED ->

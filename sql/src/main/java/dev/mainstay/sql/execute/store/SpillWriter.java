@@ -72,7 +72,7 @@ final class SpillWriter {
                 signed(SpillTag.TIMETZ, micros);
                 signed(west);
             }
-            case RowId(Bytes key, Object version) -> {
+            case RowId(Bytes key, long version) -> {
                 array(SpillTag.ROW_ID, key.bytes());
                 value(version);
             }

@@ -18,10 +18,13 @@ final class TidEquality implements HashableEquality {
 
     @Override
     public int hash(Object value) {
+        if (value.equals(RowId.BEFORE_ALL)) {
+            return 0;
+        }
         if (seen != null && !seen.isInstance(value)) {
-            throw RowId.unsupported();
+            throw RowId.notComparable();
         }
         seen = value.getClass();
-        return value instanceof RowId id ? id.key().hashCode() : value.hashCode();
+        return Long.hashCode(RowId.hash(value));
     }
 }

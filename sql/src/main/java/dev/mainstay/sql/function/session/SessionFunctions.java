@@ -15,6 +15,7 @@ import dev.mainstay.sql.setting.ServerVersion;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import java.util.ArrayList;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Functions for the session's identity and settings, and for signalling other sessions.
@@ -24,6 +25,15 @@ public final class SessionFunctions {
 
     public static void register(Builtins builtins) {
         builtins.zero("pgsql_version", _ -> ServerVersion.FULL)
+                .two(
+                        "ha_current_of",
+                        (call, cursor, table) ->
+                                call.env()
+                                        .session()
+                                        .cursors()
+                                        .currentRow(
+                                                String.valueOf(cursor),
+                                                ((Long) Objects.requireNonNull(table)).intValue()))
                 .zero("current_user", call -> backend(call).currentUser())
                 .zero("session_user", call -> backend(call).sessionUser())
                 .zero("current_database", call -> backend(call).database())

@@ -372,6 +372,10 @@ public sealed interface Plan {
             Cost cost)
             implements Plan {
 
+        /// The system columns `ctid`, `xmin` and `xmax`. RETURNING finds them behind the written
+        /// row, after a place for `tableoid`.
+        public static final List<Integer> WRITTEN_SYSTEM_COLUMNS = List.of(-1, -2, -4);
+
         /// Creates a step for any command but MERGE.
         public Modify(
                 Query.Command command,
