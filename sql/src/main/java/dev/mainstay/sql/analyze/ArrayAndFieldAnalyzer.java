@@ -153,6 +153,9 @@ final class ArrayAndFieldAnalyzer {
         if (type == Oids.JSONB) {
             return JsonSubscriptAnalyzer.of(scope, container, indices, isSlice, value);
         }
+        if (type == Oids.HSTORE) {
+            return HstoreSubscriptAnalyzer.of(scope, container, indices, value);
+        }
         if (type == Oids.NAME && value == null && indices.size() == 1 && !isSlice) {
             return letter(scope, container, indices.getFirst());
         }

@@ -25,9 +25,9 @@
 ///
 /// **Expressions:** [ExpressionAnalyzer], [LiteralAnalyzer], [ComparisonAnalyzer],
 /// [RowComparisonAnalyzer], [ConditionalAnalyzer], [ArrayAndFieldAnalyzer],
-/// [JsonSubscriptAnalyzer], [SubLinkAnalyzer], [StoredExpressionAnalyzer],
-/// [RoutineExpressionAnalyzer], [ExprLocations], [ExpressionEquality], [QueryEquality],
-/// [Mutability].
+/// [JsonSubscriptAnalyzer], [HstoreSubscriptAnalyzer], [SubLinkAnalyzer],
+/// [StoredExpressionAnalyzer], [RoutineExpressionAnalyzer], [ExprLocations], [ExpressionEquality],
+/// [QueryEquality], [Mutability].
 ///
 /// **Calls:** [FunctionCallAnalyzer], [FunctionLookup], [SupportFunctions], [OperatorLookup],
 /// [OverloadResolution], [OverloadCandidate], [Polymorphism], [CallChecks], [SetReturningCalls],

@@ -35,6 +35,7 @@ public final class HashFunctions {
         {"hashmacaddr8", Oids.MACADDR8},
         {"hash_array", Oids.INT4_ARRAY},
         {"hash_record", Oids.RECORD},
+        {"hstore_hash", Oids.HSTORE},
         {"interval_hash", Oids.INTERVAL},
         {"jsonb_hash", Oids.JSONB},
         {"time_hash", Oids.TIME},

@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.CollatedCodec;
 import dev.mainstay.sql.type.EnumValue;
+import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Inet;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Json;
@@ -59,6 +60,7 @@ record ValueHash(@Nullable Long seed) {
             case String text -> text(text);
             case Bytes bytes -> bytes(bytes.bytes());
             case UUID uuid -> bytes(type.codec().encode(uuid));
+            case Hstore pairs -> bytes(pairs.image());
             case EnumValue label -> int4(label.oid());
             case Inet inet -> inet(inet);
             case PgArray array -> array(array);

@@ -8,6 +8,8 @@ import dev.mainstay.sql.function.cluster.RecoveryFunctions;
 import dev.mainstay.sql.function.cluster.SlotFunctions;
 import dev.mainstay.sql.function.extension.CitextFunctions;
 import dev.mainstay.sql.function.extension.DigestFunctions;
+import dev.mainstay.sql.function.extension.HstoreFunctions;
+import dev.mainstay.sql.function.extension.PasswordFunctions;
 import dev.mainstay.sql.function.extension.TrigramFunctions;
 import dev.mainstay.sql.function.extension.UuidFunctions;
 import dev.mainstay.sql.function.format.FormatFunctions;
@@ -31,6 +33,8 @@ public final class FunctionLibrary implements Builtins.Library {
         ControlFunctions.register(builtins);
         CitextFunctions.register(builtins);
         DigestFunctions.register(builtins);
+        HstoreFunctions.register(builtins);
+        PasswordFunctions.register(builtins);
         TrigramFunctions.register(builtins);
         UuidFunctions.register(builtins);
         FormatFunctions.register(builtins);

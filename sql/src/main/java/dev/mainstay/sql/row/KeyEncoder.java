@@ -7,6 +7,7 @@ import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.CollatedCodec;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.EnumValue;
+import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Inet;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Json;
@@ -115,6 +116,7 @@ public interface KeyEncoder {
             case Oids.XID8, Oids.PG_LSN, Oids.MACADDR, Oids.MACADDR8 ->
                     (sink, value) -> sink.int8((Long) value);
             case Oids.JSONB -> (sink, value) -> JsonbKeys.write(sink, (Json) value, Collator.C);
+            case Oids.HSTORE -> (sink, value) -> sink.raw(((Hstore) value).sortKey());
             case Oids.TSVECTOR -> (sink, value) -> sink.raw(((TsVector) value).sortKey());
             case Oids.TSQUERY -> (sink, value) -> sink.raw(((TsQuery) value).sortKey());
             case Oids.INET, Oids.CIDR -> (sink, value) -> inet(sink, (Inet) value);

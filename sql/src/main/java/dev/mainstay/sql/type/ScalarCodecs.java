@@ -25,6 +25,7 @@ final class ScalarCodecs {
         codecs.add("pg_snapshot_in", new SnapshotCodec())
                 .add("txid_snapshot_in", new SnapshotCodec());
         codecs.add("anyarray_in", new AnyArrayCodec());
+        codecs.add("hstore_in", new HstoreCodec());
         registerTexts(codecs);
         registerOids(codecs);
     }

@@ -31,6 +31,7 @@ public final class ValueSize {
             case RowId id -> OTHER + of(id.key());
             case PgArray array -> OTHER + of(array.elements());
             case PgRecord row -> OTHER + of(row.fields());
+            case Hstore pairs -> HEADER + of(pairs.keys()) + of(pairs.values());
             case Json json -> ofJson(json);
             case TsVector vector -> 2 * OTHER + vector.bytes().length + 8L * vector.size();
             case TsQuery query -> (long) OTHER * query.nodes().size() + query.encode().length;

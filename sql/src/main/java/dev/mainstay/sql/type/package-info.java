@@ -34,6 +34,7 @@
 /// | interval | [Interval] |
 /// | uuid | `java.util.UUID` |
 /// | jsonb | [Json] |
+/// | hstore | [Hstore] |
 /// | jsonpath | `json.path.JsonPath` |
 /// | tsvector, tsquery | [TsVector], [TsQuery] |
 /// | arrays, int2vector, oidvector | [PgArray] |

@@ -4,13 +4,16 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgType;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Compiles reads and assignments of array subscripts. [JsonSubscriptEvaluators] handles jsonb.
+/// Compiles reads and assignments of array and hstore subscripts. [JsonSubscriptEvaluators] handles
+/// jsonb.
 final class SubscriptEvaluators {
 
     private SubscriptEvaluators() {}
@@ -20,6 +23,9 @@ final class SubscriptEvaluators {
         if (compiler.baseType(subscript.container().type()).oid() == Oids.JSONB) {
             return JsonSubscriptEvaluators.compile(subscript, container, compiler);
         }
+        if (compiler.baseType(subscript.container().type()).oid() == Oids.HSTORE) {
+            return ofHstore(subscript, container, compiler);
+        }
         var upper = bounds(subscript.upper(), compiler);
         var lower = bounds(subscript.lower(), compiler);
         if (subscript.value() == null) {
@@ -28,6 +34,29 @@ final class SubscriptEvaluators {
         return subscript.isSlice()
                 ? storeSlice(subscript, container, lower, upper, compiler)
                 : storeElement(subscript, container, upper, compiler);
+    }
+
+    private static Evaluator ofHstore(
+            Expr.Subscript subscript, Evaluator container, ExpressionCompiler compiler) {
+        var key = compiler.compile(Objects.requireNonNull(subscript.upper().getFirst()));
+        if (subscript.value() == null) {
+            return (left, right) ->
+                    container.value(left, right) instanceof Hstore pairs
+                                    && key.value(left, right) instanceof String name
+                            ? pairs.get(name)
+                            : null;
+        }
+        var value = compiler.compile(subscript.value());
+        return (left, right) -> {
+            var old = container.value(left, right) instanceof Hstore pairs ? pairs : Hstore.EMPTY;
+            if (!(key.value(left, right) instanceof String name)) {
+                throw new SqlException(
+                        SqlState.NULL_VALUE_NOT_ALLOWED,
+                        "hstore subscript in assignment must not be null");
+            }
+            return old.concat(
+                    new Hstore.Builder().add(name, (String) value.value(left, right)).build());
+        };
     }
 
     private static @Nullable Evaluator[] bounds(

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.store;
 
+import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
@@ -50,6 +51,7 @@ final class InternedObjects {
     static @Nullable PgType typeOf(Object value) {
         return switch (value) {
             case Numeric _ -> Types.get(Oids.NUMERIC);
+            case Hstore _ -> Types.get(Oids.HSTORE);
             case Json _ -> Types.get(Oids.JSONB);
             case TsVector _ -> Types.get(Oids.TSVECTOR);
             case TsQuery _ -> Types.get(Oids.TSQUERY);

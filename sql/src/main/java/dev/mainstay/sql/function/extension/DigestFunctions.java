@@ -19,7 +19,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// The digests and random bytes of `pgcrypto`. Its ciphers and password hashes are not implemented.
+/// The digests and random bytes of `pgcrypto`. Its ciphers are not implemented.
 public final class DigestFunctions {
 
     private static final int RANDOM_MAX = 1_024;

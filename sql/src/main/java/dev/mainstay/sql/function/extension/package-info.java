@@ -1,5 +1,7 @@
 /// Functions that come with an extension. See [dev.mainstay.sql.function.Extensions].
 ///
+/// - `hstore`: [HstoreFunctions], [HstoreRecords].
+/// - `pgcrypto`: [DigestFunctions], and [PasswordFunctions] with [Bcrypt] and [Md5Crypt].
 /// - `pg_trgm`: [TrigramFunctions], and [Trigrams], which indexes use too.
 @NullMarked
 package dev.mainstay.sql.function.extension;

@@ -17,6 +17,7 @@ public final class JsonFunctions {
         JsonbPredicates.register(builtins);
         JsonbCasts.register(builtins);
         JsonRecords.register(builtins);
+        HstoreJson.register(builtins);
         PathFunctions.register(builtins);
     }
 }

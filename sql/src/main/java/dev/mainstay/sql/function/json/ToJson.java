@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
@@ -63,6 +64,7 @@ final class ToJson {
                 yield number((Numeric) numeric);
             }
             case Oids.JSON -> JsonReader.read((String) value);
+            case Oids.HSTORE -> HstoreJson.jsonb((Hstore) value, false);
             case Oids.JSONB -> (Json) value;
             default -> new Json.Text(ToJsonText.text(value, type, call));
         };

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
@@ -85,6 +86,7 @@ final class ToJsonText {
                 }
             }
             case Oids.JSON -> out.append((String) value);
+            case Oids.HSTORE -> out.append(HstoreJson.text((Hstore) value, false));
             case Oids.JSONB -> JsonWriter.write(out, (Json) value);
             default -> JsonWriter.quote(out, text(value, type, call));
         }
@@ -145,6 +147,7 @@ final class ToJsonText {
         boolean isScalar =
                 !(value instanceof PgArray)
                         && !(value instanceof PgRecord)
+                        && type.oid() != Oids.HSTORE
                         && type.oid() != Oids.JSON
                         && type.oid() != Oids.JSONB;
         if (!isScalar) {

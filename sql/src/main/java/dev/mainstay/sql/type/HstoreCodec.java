@@ -1,0 +1,123 @@
+package dev.mainstay.sql.type;
+
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.memory.CheckedByteStream;
+import dev.mainstay.sql.memory.CheckedText;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// The extension type `hstore`. Its binary form is the number of pairs, then each key and value
+/// behind its length.
+final class HstoreCodec implements Codec {
+
+    @Override
+    public Object parse(String text, int typmod, Formats formats) {
+        return HstoreLiteral.parse(text);
+    }
+
+    @Override
+    public String format(Object value, Formats formats) {
+        var pairs = (Hstore) value;
+        var out = new StringBuilder();
+        for (int i = 0; i < pairs.size(); i++) {
+            quote(out.append(i == 0 ? "" : ", "), pairs.keys()[i]);
+            quote(out.append("=>"), pairs.values()[i]);
+        }
+        return out.toString();
+    }
+
+    private static void quote(StringBuilder out, @Nullable String text) {
+        Interrupts.check();
+        if (text == null) {
+            out.append("NULL");
+            return;
+        }
+        ValueLimit.check((long) out.length() + text.length());
+        out.append('"').append(text.replace("\\", "\\\\").replace("\"", "\\\"")).append('"');
+    }
+
+    @Override
+    public Object decode(byte[] binary, int typmod) {
+        var in = ByteBuffer.wrap(binary);
+        int count = number(in);
+        if (count < 0) {
+            throw BinaryInput.malformed();
+        }
+        var pairs = new Hstore.Builder();
+        for (int i = 0; i < count; i++) {
+            var key = text(in);
+            if (key == null) {
+                throw new SqlException(
+                        SqlState.NULL_VALUE_NOT_ALLOWED, "null value not allowed for hstore key");
+            }
+            pairs.add(key, text(in));
+        }
+        if (in.hasRemaining()) {
+            throw BinaryInput.malformed();
+        }
+        return pairs.build();
+    }
+
+    private static int number(ByteBuffer in) {
+        if (in.remaining() < Integer.BYTES) {
+            throw BinaryInput.tooShort();
+        }
+        return in.getInt();
+    }
+
+    private static @Nullable String text(ByteBuffer in) {
+        int length = number(in);
+        if (length < 0) {
+            return null;
+        }
+        if (length > in.remaining()) {
+            throw BinaryInput.tooShort();
+        }
+        var bytes = new byte[length];
+        in.get(bytes);
+        return BinaryInput.text(bytes);
+    }
+
+    @Override
+    public byte[] encode(Object value) {
+        var pairs = (Hstore) value;
+        var out = new CheckedByteStream(4 + 24 * pairs.size());
+        write(out, pairs.size());
+        for (int i = 0; i < pairs.size(); i++) {
+            Interrupts.check();
+            write(out, pairs.keys()[i]);
+            write(out, pairs.values()[i]);
+        }
+        return out.toByteArray();
+    }
+
+    private static void write(CheckedByteStream out, int number) {
+        out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(number).array());
+    }
+
+    private static void write(CheckedByteStream out, @Nullable String text) {
+        if (text == null) {
+            write(out, -1);
+        } else {
+            var bytes = CheckedText.encode(text, StandardCharsets.UTF_8);
+            write(out, bytes.length);
+            out.writeBytes(bytes);
+        }
+    }
+
+    @Override
+    public int compare(Object a, Object b) {
+        return a.equals(b)
+                ? 0
+                : Arrays.compareUnsigned(((Hstore) a).sortKey(), ((Hstore) b).sortKey());
+    }
+
+    @Override
+    public int hash(Object value) {
+        return value.hashCode();
+    }
+}
