@@ -2,6 +2,7 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.BuiltInOperators;
@@ -12,6 +13,7 @@ import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 
 /// Parses the text of a reg* value, such as `'users'::regclass`, and looks up the object's oid.
 final class ObjectNameReader {
@@ -35,7 +37,13 @@ final class ObjectNameReader {
             case Oids.REGPROCEDURE -> procedure(text);
             case Oids.REGOPER -> operator(text);
             case Oids.REGOPERATOR -> operatorWithTypes(text);
-            default -> throw SqlException.unsupported("text search with " + text);
+            default ->
+                    TextSearchLookup.get(
+                                    Objects.requireNonNull(TextSearchObject.Kind.ofType(type)),
+                                    parts(text),
+                                    catalog,
+                                    searchPath)
+                            .oid();
         };
     }
 

@@ -2,6 +2,7 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
@@ -65,6 +66,10 @@ public final class RegTypeNames implements ObjectNames {
                     }
                     case Oids.REGCOLLATION -> CollationCatalog.of(catalog).name(id);
                     case Oids.REGPROC, Oids.REGPROCEDURE -> function(id, type == Oids.REGPROC);
+                    case Oids.REGCONFIG, Oids.REGDICTIONARY -> {
+                        var object = TextSearchObject.find(catalog, id);
+                        yield object == null ? null : object.displayName(catalog, searchPath);
+                    }
                     case Oids.REGOPER, Oids.REGOPERATOR -> operator(id, type == Oids.REGOPER);
                     default -> null;
                 };

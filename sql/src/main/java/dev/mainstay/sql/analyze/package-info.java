@@ -35,7 +35,7 @@
 ///
 /// **Names:** [ColumnReferences], [ColumnLookup], [RelationLookup], [RowFieldLookup],
 /// [VariableReferences], [VariableResolver], [QualifiedName], [UnknownNameErrors], [RegTypeNames],
-/// [ObjectNameReader], [Collations].
+/// [ObjectNameReader], [TextSearchLookup], [Collations].
 ///
 /// **Types and casts:** [TypeResolver], [TypeModifiers], [TypeCatalog], [RangeTypes], [CommonType],
 /// [Coercions], [CoercionPath], [CoercionMode], [RowCoercion].

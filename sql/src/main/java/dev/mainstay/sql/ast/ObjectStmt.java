@@ -288,6 +288,34 @@ public sealed interface ObjectStmt extends Statement {
 
     record DropSubscriptionStmt(String subname, boolean missingOk) implements ObjectStmt {}
 
+    /// CREATE and ALTER of text search configurations and dictionaries.
+    sealed interface TextSearchStmt extends ObjectStmt {
+
+        record Create(ObjectType kind, List<String> name, List<DefElem> options)
+                implements TextSearchStmt {}
+
+        /// @param options an option without a value is removed
+        record AlterDictionary(List<String> name, List<DefElem> options)
+                implements TextSearchStmt {}
+
+        /// @param tokens the token types; empty if REPLACE concerns all
+        /// @param dictionaries for REPLACE the old one and the new one
+        record AlterMapping(
+                List<String> name,
+                MappingAction action,
+                List<String> tokens,
+                List<List<String>> dictionaries,
+                boolean missingOk)
+                implements TextSearchStmt {}
+
+        enum MappingAction {
+            ADD,
+            SET,
+            REPLACE,
+            DROP
+        }
+    }
+
     record CreatedbStmt(String dbname, List<DefElem> options) implements ObjectStmt {}
 
     record DropdbStmt(String dbname, boolean missingOk, List<DefElem> options)

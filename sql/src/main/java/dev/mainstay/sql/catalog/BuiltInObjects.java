@@ -47,6 +47,8 @@ public final class BuiltInObjects {
     public static final int CLASS_EXTENSION = 3079;
     public static final int CLASS_OPERATOR = 2617;
     public static final int CLASS_CAST = 2605;
+    public static final int CLASS_TS_DICTIONARY = 3600;
+    public static final int CLASS_TS_CONFIGURATION = 3602;
     public static final int CLASS_OPERATOR_CLASS = 2616;
     public static final int CLASS_OPERATOR_FAMILY = 2753;
     public static final int CLASS_SUBSCRIPTION = 6100;

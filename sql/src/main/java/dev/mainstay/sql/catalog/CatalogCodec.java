@@ -41,6 +41,7 @@ public final class CatalogCodec {
             case PublicationMember member -> PublicationCodec.write(to, member);
             case Subscription subscription -> SubscriptionCodec.write(to, subscription);
             case Collation collation -> CollationCodec.write(to, collation);
+            case TextSearchObject search -> search.write(to);
             case UserType type -> type(to, type);
             case Namespace n -> to.number(n.oid()).text(n.name()).number(n.owner());
             case Role role -> role(to, role);
@@ -109,6 +110,7 @@ public final class CatalogCodec {
             case CatalogPrefix.ROUTINE -> RoutineCodec.read(from);
             case CatalogPrefix.OPERATOR -> UserOperator.read(from);
             case CatalogPrefix.CAST -> UserCast.read(from);
+            case CatalogPrefix.TEXT_SEARCH -> TextSearchObject.read(from);
             case CatalogPrefix.PUBLICATION -> PublicationCodec.readPublication(from);
             case CatalogPrefix.PUBLICATION_MEMBER -> PublicationCodec.readMember(from);
             case CatalogPrefix.SUBSCRIPTION -> SubscriptionCodec.read(from);

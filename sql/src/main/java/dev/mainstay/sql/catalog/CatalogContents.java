@@ -155,7 +155,7 @@ final class CatalogContents {
             case UserOperator _, UserCast _ -> {}
 
             case Collation _ -> {}
-            case TableStatistics _, Extension _, PgDatabase _ -> {}
+            case TableStatistics _, TextSearchObject _, Extension _, PgDatabase _ -> {}
         }
     }
 

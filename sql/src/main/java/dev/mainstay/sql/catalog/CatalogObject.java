@@ -22,6 +22,7 @@ public sealed interface CatalogObject
                 TableStatistics,
                 UserCast,
                 UserOperator,
+                TextSearchObject,
                 UserType {
 
     /// Returns the object's key within its database, which never changes. The store has the object

@@ -40,7 +40,7 @@ public final class ExtensionMembers {
         load("pg_opfamily", BuiltInObjects.CLASS_OPERATOR_FAMILY);
         load("pg_opclass", BuiltInObjects.CLASS_OPERATOR_CLASS);
         load("pg_ts_template", 3764);
-        load("pg_ts_dict", 3600);
+        load("pg_ts_dict", BuiltInObjects.CLASS_TS_DICTIONARY);
     }
 
     private ExtensionMembers() {}

@@ -50,6 +50,10 @@ final class MentionedOids {
                 found.add(member.oid(), member.publication(), member.object());
                 found.add(member.references());
             }
+            case TextSearchObject search -> {
+                found.add(search.oid(), search.namespace(), search.parent());
+                search.dictionaries().forEach(found::add);
+            }
             case Comment comment -> found.add(comment.object());
             case Grants grants -> found.add(grants.object());
             case DefaultGrants grants -> found.add(grants.namespace());

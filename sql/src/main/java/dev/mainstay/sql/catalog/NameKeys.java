@@ -34,6 +34,12 @@ final class NameKeys {
                     Set.of(CatalogKeys.name(CatalogPrefix.OPERATOR, o.namespace(), o.signature()));
             case PublicationMember _, UserCast _ -> Set.of();
             case Comment _, Grants _, DefaultGrants _, RoleMembership _, RoleSettings _ -> Set.of();
+            case TextSearchObject s ->
+                    Set.of(
+                            CatalogKeys.name(
+                                    CatalogPrefix.TEXT_SEARCH,
+                                    s.namespace(),
+                                    s.kind().reservedName(s.name())));
             case TableStatistics _ -> Set.of();
             case Extension e ->
                     ExtensionMembers.types(e.oid()).stream()

@@ -158,6 +158,7 @@ public final class PastCatalog {
             case UserCast _ -> old;
             case Routine routine -> merge(routine, now instanceof Routine kept ? kept : null);
             case Collation c -> c.with(c.namespace(), c.name(), todaysOwner(c));
+            case TextSearchObject s -> s.with(s.namespace(), s.name(), todaysOwner(s));
             case Publication publication ->
                     publication.with(publication.name(), todaysOwner(publication));
             case Extension e ->
@@ -288,6 +289,7 @@ public final class PastCatalog {
             case UserOperator operator -> operator.owner();
 
             case Collation collation -> collation.owner();
+            case TextSearchObject search -> search.owner();
             case Publication publication -> publication.owner();
             case Extension extension -> extension.owner();
             default -> throw new AssertionError(object);

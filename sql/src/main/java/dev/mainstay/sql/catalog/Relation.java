@@ -132,16 +132,21 @@ public record Relation(
             boolean isInstead) {
 
         public static final int SUPPRESS_REDUNDANT_UPDATES = 1291;
+        public static final int TSVECTOR_UPDATE = 3752;
+        public static final int TSVECTOR_UPDATE_COLUMN = 3753;
 
         /// Returns whether the trigger fires before a row is written, and may change the row.
         public boolean firesBeforeWrite() {
             return isBefore || isInstead;
         }
 
-        /// Returns whether the function is `suppress_redundant_updates_trigger`, the only built-in
-        /// trigger function.
-        public boolean suppressesRedundantUpdates() {
-            return function == SUPPRESS_REDUNDANT_UPDATES;
+        /// Returns whether the function is one of the three built-in trigger functions.
+        public boolean isBuiltIn() {
+            return function == SUPPRESS_REDUNDANT_UPDATES || updatesVector();
+        }
+
+        public boolean updatesVector() {
+            return function == TSVECTOR_UPDATE || function == TSVECTOR_UPDATE_COLUMN;
         }
 
         public boolean hasTransitionTables() {

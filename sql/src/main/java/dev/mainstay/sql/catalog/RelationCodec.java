@@ -114,7 +114,8 @@ final class RelationCodec {
     }
 
     private static void trigger(CatalogFieldWriter to, Trigger trigger) {
-        to.number(trigger.oid())
+        to.uses(Feature.TEXT_SEARCH, trigger.updatesVector())
+                .number(trigger.oid())
                 .text(trigger.name())
                 .number(trigger.function())
                 .flag(trigger.isBefore())

@@ -8,6 +8,7 @@
 /// - Descriptors: [CatalogObject], [Relation], [StoredSql], [Routine], [UserType], [Extension],
 ///   [ExtensionMembers], [AggregateDefinition], [UserOperator], [UserCast], [PgDatabase],
 ///   [Comment], [TableStatistics], [ObjectAddress], [DerivedOids].
+/// - Text search: [TextSearchObject], [BuiltInTextSearch].
 /// - Logical replication: [Publication], [PublicationMember], [PublicationCodec], [Subscription],
 ///   [SubscriptionCodec], [PublishedTable], [ReplicaIdentity].
 /// - Roles and privileges: [Grants], [DefaultGrants], [RoleMembership], [RoleSettings],

@@ -89,6 +89,8 @@ final class CommentDdl {
                 yield new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, extension.oid(), 0);
             }
             case COLLATION -> new CollationDdl(ddl).changeable(names).address();
+            case TSCONFIGURATION, TSDICTIONARY ->
+                    new TextSearchDdl(ddl).owned(type, names).address();
             case PUBLICATION ->
                     PublicationDdl.address(new PublicationDdl(ddl).owned(names.getFirst()));
             case SUBSCRIPTION ->

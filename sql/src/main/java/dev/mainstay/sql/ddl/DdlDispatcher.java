@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.analyze.BoundParameters;
 import dev.mainstay.sql.ast.ObjectStmt;
+import dev.mainstay.sql.ast.ObjectStmt.TextSearchStmt;
 import dev.mainstay.sql.ast.RoleStmt;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.Statement;
@@ -82,6 +83,7 @@ final class DdlDispatcher {
             case ObjectStmt.DropSubscriptionStmt drop -> new SubscriptionDdl(ddl).drop(drop);
             case ObjectStmt.CreateCollationStmt create -> new CollationDdl(ddl).create(create);
             case ObjectStmt.RefreshCollationStmt refresh -> new CollationDdl(ddl).refresh(refresh);
+            case TextSearchStmt search -> new TextSearchDdl(ddl).run(search);
             case ObjectStmt.CreatedbStmt create -> new DatabaseDdl(ddl).create(create);
             case ObjectStmt.DropdbStmt drop -> new DatabaseDdl(ddl).drop(drop);
             case ObjectStmt.AlterDatabaseStmt alter -> new DatabaseDdl(ddl).alter(alter);

@@ -13,6 +13,7 @@ import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.error.SqlException;
@@ -84,6 +85,7 @@ final class DropOwned {
             case UserOperator o when roles.contains(o.owner()) -> o.address();
 
             case Collation c when roles.contains(c.owner()) -> c.address();
+            case TextSearchObject s when roles.contains(s.owner()) -> s.address();
             case Publication p when roles.contains(p.owner()) -> PublicationDdl.address(p);
             case Extension e when roles.contains(e.owner()) ->
                     new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, e.oid(), 0);

@@ -75,6 +75,10 @@ final class DropStatements {
                         ? missing(statement, object)
                         : PublicationDdl.address(new PublicationDdl(ddl).owned(name));
             }
+            case TSCONFIGURATION, TSDICTIONARY -> {
+                var found = new TextSearchDdl(ddl).toDrop(statement.removeType(), object.names());
+                yield found == null ? missing(statement, object) : found;
+            }
             case SCHEMA -> schema(statement, object.names().getFirst());
             case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE ->
                     ifExists(statement, () -> routine(statement, object));

@@ -14,6 +14,7 @@ import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Subscription;
+import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
@@ -167,6 +168,7 @@ final class ObjectLocks {
                     PgDatabase _,
                     Subscription _,
                     Collation _,
+                    TextSearchObject _,
                     Publication _ ->
                     lockExclusively(object);
             default -> {}

@@ -23,6 +23,7 @@ import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.catalog.TableStatistics;
+import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
@@ -144,6 +145,7 @@ final class ObjectReferences {
             case UserCast _ -> {}
             case Extension extension -> role(extension.owner());
             case Collation collation -> role(collation.owner());
+            case TextSearchObject search -> role(search.owner());
             case Publication publication -> role(publication.owner());
             case PublicationMember member -> {
                 add(BuiltInObjects.CLASS_PUBLICATION, member.publication());
@@ -208,6 +210,7 @@ final class ObjectReferences {
                 case UserType type -> add(BuiltInObjects.CLASS_NAMESPACE, type.namespace());
                 case Collation collation ->
                         add(BuiltInObjects.CLASS_NAMESPACE, collation.namespace());
+                case TextSearchObject s -> add(BuiltInObjects.CLASS_NAMESPACE, s.namespace());
                 case Routine routine -> add(BuiltInObjects.CLASS_NAMESPACE, routine.namespace());
                 case UserOperator operator ->
                         add(BuiltInObjects.CLASS_NAMESPACE, operator.namespace());
@@ -245,6 +248,8 @@ final class ObjectReferences {
             case BuiltInObjects.CLASS_SUBSCRIPTION -> Subscription.find(catalog, oid);
             case BuiltInObjects.CLASS_ROLE -> catalog.role(oid);
             case Collation.CLASS -> CollationCatalog.of(catalog).find(oid);
+            case BuiltInObjects.CLASS_TS_CONFIGURATION, BuiltInObjects.CLASS_TS_DICTIONARY ->
+                    TextSearchObject.find(catalog, oid);
             case BuiltInObjects.CLASS_PUBLICATION -> Publication.find(catalog, oid);
             case BuiltInObjects.CLASS_CONSTRAINT,
                     BuiltInObjects.CLASS_TRIGGER,

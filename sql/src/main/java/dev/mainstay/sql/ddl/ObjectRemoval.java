@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.BuiltInTextSearch;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
@@ -13,6 +14,7 @@ import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
+import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
@@ -243,6 +245,11 @@ final class ObjectRemoval {
                     dropIfPresent(UserOperator.find(ddl.view(), node.object()));
             case BuiltInObjects.CLASS_CAST ->
                     dropIfPresent(UserCast.find(ddl.view(), node.object()));
+            case BuiltInObjects.CLASS_TS_CONFIGURATION, BuiltInObjects.CLASS_TS_DICTIONARY -> {
+                if (!BuiltInTextSearch.has(node.object())) {
+                    dropIfPresent(TextSearchObject.find(ddl.view(), node.object()));
+                }
+            }
             case BuiltInObjects.CLASS_TRIGGER -> trigger(node.object());
             case BuiltInObjects.CLASS_POLICY -> policy(node.object());
             case BuiltInObjects.CLASS_CONSTRAINT -> constraint(node.object());

@@ -18,6 +18,7 @@ import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Subscription;
+import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.deparse.ObjectDescriptions;
@@ -92,6 +93,8 @@ final class OwnershipDdl {
                         add(catalog, owned, "owner of ", c.address());
                 case Publication p when p.owner() == role ->
                         add(catalog, owned, "owner of ", PublicationDdl.address(p));
+                case TextSearchObject s when s.owner() == role ->
+                        add(catalog, owned, "owner of ", s.address());
                 case Subscription s when s.owner() == role ->
                         add(catalog, owned, "owner of ", SubscriptionDdl.address(s));
                 case Relation r when r.owner() == role ->
@@ -181,6 +184,10 @@ final class OwnershipDdl {
         }
         if (statement.objectType() == ObjectType.DATABASE) {
             new DatabaseDdl(ddl).changeOwner(names.getFirst(), owner);
+            return;
+        }
+        if (TextSearchDdl.concerns(statement.objectType())) {
+            new TextSearchDdl(ddl).changeOwner(statement.objectType(), names, owner);
             return;
         }
         if (statement.objectType() == ObjectType.PUBLICATION) {
@@ -289,6 +296,8 @@ final class OwnershipDdl {
                 case Subscription s
                         when s.owner() == from && s.database() == ddl.view().databaseOid() ->
                         new SubscriptionDdl(ddl).changeOwner(s.name(), to);
+                case TextSearchObject s when s.owner() == from ->
+                        ddl.put(s.with(s.namespace(), s.name(), to));
                 case UserType t when t.owner() == from -> ddl.put(withOwner(t, to));
                 case Routine f when f.owner() == from -> new AlterRoutine(ddl).changeOwner(f, to);
                 default -> {}

@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation.Reference;
+import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.query.Expr;
@@ -106,6 +107,13 @@ final class QueryReferences {
 
     private static List<ObjectAddress> routines(Expr part) {
         return switch (part) {
+            case Expr.Const constant
+                    when constant.value() instanceof Long oid && isUsers(oid.intValue()) -> {
+                var kind = TextSearchObject.Kind.ofType(constant.type());
+                yield kind == null
+                        ? List.of()
+                        : List.of(new ObjectAddress(kind.catalog(), oid.intValue(), 0));
+            }
             case Expr.FunctionCall call -> procedure(call.function());
             case Expr.AggregateCall call -> procedure(call.function());
             case Expr.WindowCall call -> procedure(call.function());

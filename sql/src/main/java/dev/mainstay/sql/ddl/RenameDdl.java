@@ -56,6 +56,9 @@ final class RenameDdl {
             case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE ->
                     new AlterRoutine(ddl).rename(statement.renameType(), object(statement), name);
             case COLLATION -> new CollationDdl(ddl).rename(object(statement).names(), name);
+            case TSCONFIGURATION, TSDICTIONARY ->
+                    new TextSearchDdl(ddl)
+                            .rename(statement.renameType(), object(statement).names(), name);
             case PUBLICATION -> new PublicationDdl(ddl).rename(name(statement), name);
             case SUBSCRIPTION -> new SubscriptionDdl(ddl).rename(name(statement), name);
             case DATABASE -> new DatabaseDdl(ddl).rename(name(statement), name);
@@ -373,6 +376,10 @@ final class RenameDdl {
         }
         if (object != null && statement.objectType() == ObjectType.COLLATION) {
             new CollationDdl(ddl).setSchema(object.names(), namespace);
+            return;
+        }
+        if (object != null && TextSearchDdl.concerns(statement.objectType())) {
+            new TextSearchDdl(ddl).move(statement.objectType(), object.names(), namespace);
             return;
         }
         if (object != null && statement.objectType() == ObjectType.EXTENSION) {

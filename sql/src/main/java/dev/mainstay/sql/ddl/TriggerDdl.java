@@ -180,7 +180,9 @@ final class TriggerDdl {
             }
         }
         for (var builtIn : BuiltInProcedures.named(names.getLast())) {
-            if (builtIn.oid() == Trigger.SUPPRESS_REDUNDANT_UPDATES) {
+            if (builtIn.oid() == Trigger.SUPPRESS_REDUNDANT_UPDATES
+                    || builtIn.oid() == Trigger.TSVECTOR_UPDATE
+                    || builtIn.oid() == Trigger.TSVECTOR_UPDATE_COLUMN) {
                 return builtIn.oid();
             }
             if (builtIn.returnType() == Oids.TRIGGER) {

@@ -72,7 +72,7 @@ final class Truncate {
                 ddl.context
                         .env()
                         .triggers()
-                        .call(table, trigger, TriggerEvent.TRUNCATE, null, null, null);
+                        .call(table, trigger, TriggerEvent.TRUNCATE, null, null, null, null);
             }
         }
     }

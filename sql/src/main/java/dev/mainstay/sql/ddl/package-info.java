@@ -26,6 +26,7 @@
 ///   [DomainValidation], [SchemaDdl], [ExtensionDdl], [CommentDdl], [AlterSystem],
 ///   [CatalogUpdateDdl], [StoredSettings].
 /// - Subscriptions: [SubscriptionDdl], [SubscriptionOptions], [SubscriptionDraft].
+/// - Text search: [TextSearchDdl].
 /// - Publications: [PublicationDdl], [PublicationMemberDdl], [RowFilterAnalysis],
 ///   [ReplicaIdentityDdl].
 /// - Databases: [DatabaseDdl], [DatabaseOptions], [DatabaseCopy].

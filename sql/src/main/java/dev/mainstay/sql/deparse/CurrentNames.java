@@ -87,6 +87,7 @@ record CurrentNames(
                             : objects.relation(oid);
             case Oids.REGTYPE -> catalog.type(oid) == null ? null : type(oid, -1);
             case Oids.REGNAMESPACE -> catalog.namespace(oid) == null ? null : objects.schema(oid);
+            case Oids.REGCONFIG, Oids.REGDICTIONARY -> objects.textSearch(oid);
             case Oids.REGROLE -> {
                 var role = catalog.role(oid);
                 yield quoted(role == null ? null : role.name());

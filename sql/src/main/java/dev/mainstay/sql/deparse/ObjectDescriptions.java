@@ -11,6 +11,7 @@ import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Subscription;
+import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.function.OperatorCatalog;
@@ -219,6 +220,10 @@ public final class ObjectDescriptions {
         if (cast != null) {
             return cast(cast.source(), cast.target());
         }
+        var search = TextSearchObject.find(catalog, oid);
+        if (search != null) {
+            return search.kind().description() + " " + names.textSearch(oid);
+        }
         var member = ExtensionMembers.find(oid);
         if (member == null) {
             return "object " + Integer.toUnsignedString(oid);
@@ -231,16 +236,10 @@ public final class ObjectDescriptions {
                     "operator class "
                             + names.procedure(namespace, row.text("opcname"))
                             + forMethod(row.oid("opcmethod"));
-            case BuiltInObjects.CLASS_OPERATOR_FAMILY ->
+            default ->
                     "operator family "
                             + names.procedure(namespace, row.text("opfname"))
                             + forMethod(row.oid("opfmethod"));
-            default ->
-                    row.has("dictname")
-                            ? "text search dictionary "
-                                    + names.procedure(namespace, row.text("dictname"))
-                            : "text search template "
-                                    + names.procedure(namespace, row.text("tmplname"));
         };
     }
 

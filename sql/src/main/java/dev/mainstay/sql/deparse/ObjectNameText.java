@@ -3,6 +3,7 @@ package dev.mainstay.sql.deparse;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.type.PgType;
@@ -95,6 +96,17 @@ public final class ObjectNameText {
         var collations = CollationCatalog.of(catalog);
         var collation = collations.get(oid);
         return qualified(collation.namespace(), collation.name(), collations.isVisible(collation));
+    }
+
+    /// Returns the name of a text search object, or null if there is none.
+    @Nullable String textSearch(int oid) {
+        var object = TextSearchObject.find(catalog, oid);
+        return object == null
+                ? null
+                : qualified(
+                        object.namespace(),
+                        object.name(),
+                        object.isVisible(catalog, catalog.searchPath()));
     }
 
     private String qualified(int namespace, String name, boolean isVisible) {

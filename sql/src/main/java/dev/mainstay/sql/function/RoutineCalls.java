@@ -2,6 +2,8 @@ package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.catalog.Routine;
 import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs user-defined functions. The caller enforces strictness, as for [Fn].
@@ -17,6 +19,11 @@ public interface RoutineCalls {
 
     /// Throws unless the current user may call the routine, which is an aggregate.
     void checkExecute(Routine routine);
+
+    /// Runs a query for a built-in function, and passes on its rows.
+    ///
+    /// @param mismatch the message of the error if the columns do not have the given types
+    void query(String sql, List<Integer> types, String mismatch, Consumer<@Nullable Object[]> sink);
 
     static Fn function(Procedure routine) {
         if (routine.returnsSet()) {

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.Relation.Trigger;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -17,13 +18,15 @@ public interface TriggerCalls {
     /// @param before OLD; null for an insert and for a statement trigger
     /// @param now NEW; null for a delete and for a statement trigger
     /// @param changes the transition tables, or null if the trigger declares none
+    /// @param assigned the columns that an UPDATE sets, for a BEFORE ROW trigger; null for all
     @Nullable PgRecord call(
             Relation table,
             Trigger trigger,
             TriggerEvent event,
             @Nullable PgRecord before,
             @Nullable PgRecord now,
-            @Nullable TransitionTables changes);
+            @Nullable TransitionTables changes,
+            @Nullable List<Integer> assigned);
 
     /// Returns the names of the fields of NEW and OLD that a trigger's function may read, or null
     /// for all. The function passes the other fields on without looking at them.

@@ -54,6 +54,7 @@ final class AlterParser {
             }
             case PUBLICATION -> PublicationParser.alter(t);
             case SUBSCRIPTION -> SubscriptionParser.alter(t);
+            case TSCONFIGURATION, TSDICTIONARY -> TextSearchParser.alter(t, kind);
             case TYPE -> TypeParser.alter(t);
             case DOMAIN -> TypeParser.alterDomain(t);
             default -> named(t, kind, from);

@@ -218,6 +218,7 @@ final class StatementParser {
             case ROLE, GROUP -> RoleParser.create(t);
             case USER -> t.peek(1) == MAPPING ? null : RoleParser.create(t);
             case POLICY -> PolicyParser.create(t);
+            case TEXT -> TextSearchParser.create(t);
             case PUBLICATION -> PublicationParser.create(t);
             case SUBSCRIPTION -> SubscriptionParser.create(t);
             case DATABASE -> DatabaseParser.create(t);

@@ -26,7 +26,7 @@
 ///
 /// **Other DDL:** [AlterParser], [ViewParser], [TypeParser], [RoutineParser], [TriggerParser],
 /// [PolicyParser], [DatabaseParser], [RoleParser], [GrantParser], [PublicationParser],
-/// [SubscriptionParser], [OperatorParser].
+/// [SubscriptionParser], [OperatorParser], [TextSearchParser].
 ///
 /// **Session and utility statements:** [TransactionParser], [SettingParser], [PrepareParser],
 /// [CopyParser], [MaintenanceParser].

@@ -12,6 +12,7 @@ import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.RoutineCalls;
 import dev.mainstay.sql.function.TriggerCalls;
+import dev.mainstay.sql.function.search.VectorUpdateTrigger;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.parse.TriggerFields;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs user-defined functions, procedures, trigger functions and DO blocks, and caches their
@@ -61,6 +63,9 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
 
         /// Runs a routine's body with the routine's settings, and with the read view that it needs.
         <T extends @Nullable Object> T within(Routine routine, Inner<T> code);
+
+        /// Runs the SQL of a built-in function as that of a stable function.
+        void readOnly(Runnable code);
 
         @FunctionalInterface
         interface Inner<T extends @Nullable Object> {
@@ -99,14 +104,29 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     }
 
     @Override
+    public void query(
+            String sql, List<Integer> types, String mismatch, Consumer<@Nullable Object[]> sink) {
+        environment.readOnly(() -> FunctionQuery.run(host, sql, types, mismatch, sink));
+    }
+
+    @Override
     public @Nullable PgRecord call(
             Relation table,
             Trigger trigger,
             TriggerEvent event,
             @Nullable PgRecord before,
             @Nullable PgRecord now,
-            @Nullable TransitionTables changes) {
-        if (trigger.suppressesRedundantUpdates()) {
+            @Nullable TransitionTables changes,
+            @Nullable List<Integer> assigned) {
+        if (trigger.updatesVector()) {
+            return VectorUpdateTrigger.call(
+                    host.env(),
+                    table,
+                    trigger,
+                    now,
+                    column -> assigned == null || assigned.contains(column));
+        }
+        if (trigger.isBuiltIn()) {
             return suppressRedundantUpdate(trigger, event, before, now);
         }
         var site = site(trigger);

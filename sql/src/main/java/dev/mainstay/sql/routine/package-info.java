@@ -19,6 +19,8 @@
 ///
 /// **Embedded SQL:** [RoutineExpression], [RoutineQuery], [EmbeddedSql], [RoutineCursors].
 ///
+/// **The queries of built-in functions:** [FunctionQuery].
+///
 /// **Errors:** [CallStack], [ErrorContext], [ErrorConditions].
 ///
 /// [VariableCollations] has the collations of a routine's variables.

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.ast.ObjectStmt;
+import dev.mainstay.sql.ast.ObjectStmt.TextSearchStmt;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.RoleStmt;
@@ -97,6 +98,9 @@ final class CommandTag {
             case ObjectStmt.CreateExtensionStmt _ -> "CREATE EXTENSION";
             case ObjectStmt.CreateCollationStmt _ -> "CREATE COLLATION";
             case ObjectStmt.RefreshCollationStmt s -> "ALTER " + s.objectType().keywords();
+            case TextSearchStmt.Create create -> "CREATE " + create.kind().keywords();
+            case TextSearchStmt.AlterDictionary _ -> "ALTER TEXT SEARCH DICTIONARY";
+            case TextSearchStmt.AlterMapping _ -> "ALTER TEXT SEARCH CONFIGURATION";
             case ObjectStmt.CreatePublicationStmt _ -> "CREATE PUBLICATION";
             case ObjectStmt.AlterPublicationStmt _ -> "ALTER PUBLICATION";
             case ObjectStmt.CreateSubscriptionStmt _ -> "CREATE SUBSCRIPTION";

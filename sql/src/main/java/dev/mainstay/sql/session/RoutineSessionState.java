@@ -26,6 +26,18 @@ final class RoutineSessionState implements CallEnvironment {
     }
 
     @Override
+    public void readOnly(Runnable code) {
+        context.addFunctions(1);
+        var outer = context.enter(true);
+        try {
+            code.run();
+        } finally {
+            context.addFunctions(-1);
+            context.leave(outer);
+        }
+    }
+
+    @Override
     public <T extends @Nullable Object> T within(Routine routine, Inner<T> code) {
         if (depth >= DEEPEST) {
             throw new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")

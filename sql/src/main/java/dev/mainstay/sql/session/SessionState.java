@@ -2,7 +2,6 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.access.RolePrivileges;
-import dev.mainstay.sql.analyze.RegTypeNames;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -35,7 +34,7 @@ final class SessionState implements Backend, SessionSettings.Session {
             List.of("off", "local", "remote_write", "on", "remote_apply");
 
     private final SessionContext context;
-    private final ObjectNames names = new Names();
+    private final StatementNames names = new StatementNames(this::view);
 
     /// A role as it was when the session assumed it. The settings hold only names, which may later
     /// refer to other roles.
@@ -285,18 +284,8 @@ final class SessionState implements Backend, SessionSettings.Session {
         return names;
     }
 
-    /// Resolves names in the current statement's catalog.
-    private final class Names implements ObjectNames {
-
-        @Override
-        public long oid(int type, String name) {
-            return new RegTypeNames(context.view()).oid(type, name);
-        }
-
-        @Override
-        public String name(int type, long oid) {
-            return new RegTypeNames(context.view()).name(type, oid);
-        }
+    private CatalogView view() {
+        return context.view();
     }
 
     @Override
@@ -367,6 +356,9 @@ final class SessionState implements Backend, SessionSettings.Session {
                     checkRole(value);
                 }
                 return value;
+            }
+            case "default_text_search_config" -> {
+                return isRestoring ? value : names.qualifiedConfiguration(setting.name(), value);
             }
             case "session_authorization" -> {
                 return authorization(value, isLocal);

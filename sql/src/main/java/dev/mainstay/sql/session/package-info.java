@@ -11,7 +11,7 @@
 /// - Utility statements: the classes named `…Command` and `…Commands`, [FreshTable], [AlterNode].
 /// - Session state: [SessionContext], [SessionState], [SessionEnv], [SeededRandom], [SessionRole],
 ///   [InitialSettings], [SearchPath], [ReadMode], [SessionAsOf], [TemporarySchema],
-///   [HeldAdvisoryLocks], [SessionLargeObjects], [SessionCursorPositions].
+///   [HeldAdvisoryLocks], [StatementNames], [SessionLargeObjects], [SessionCursorPositions].
 /// - Transactions: [TransactionBlock], [Savepoint], [SessionPhases], [CommitWait],
 ///   [LostCommitReport].
 /// - Calling functions: [SessionRoutineHost], [RoutineSessionState], [SuspendedQuery],

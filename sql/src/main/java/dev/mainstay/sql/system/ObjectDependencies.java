@@ -16,6 +16,7 @@ import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
@@ -102,6 +103,7 @@ public final class ObjectDependencies {
                     onSignature(cast.address(), cast.function(), cast.source(), cast.target());
 
             case Collation collation -> inNamespace(collation.address(), collation.namespace());
+            case TextSearchObject search -> add(search);
             case PublicationMember member -> add(member);
             default -> {}
         }
@@ -161,6 +163,20 @@ public final class ObjectDependencies {
                 add(member.address(), self, DependencyType.EXTENSION);
             } else {
                 add(member.address(), type(element), DependencyType.INTERNAL);
+            }
+        }
+    }
+
+    private void add(TextSearchObject object) {
+        inNamespace(object.address(), object.namespace());
+        boolean isDictionary = object.kind() == TextSearchObject.Kind.DICTIONARY;
+        var kind = isDictionary ? TextSearchObject.Kind.TEMPLATE : TextSearchObject.Kind.DICTIONARY;
+        for (int oid : isDictionary ? List.of(object.parent()) : object.dictionaries()) {
+            if (oid >= CatalogKeys.FIRST_OID) {
+                add(
+                        object.address(),
+                        new ObjectAddress(kind.catalog(), oid, 0),
+                        DependencyType.NORMAL);
             }
         }
     }
@@ -254,7 +270,7 @@ public final class ObjectDependencies {
         for (var trigger : relation.triggers()) {
             var dependent = new ObjectAddress(BuiltInObjects.CLASS_TRIGGER, trigger.oid(), 0);
             add(dependent, self, DependencyType.AUTO);
-            if (!trigger.suppressesRedundantUpdates()) {
+            if (!trigger.isBuiltIn()) {
                 add(dependent, procedure(trigger.function()), DependencyType.NORMAL);
             }
         }

@@ -84,6 +84,7 @@ public final class SystemCatalog implements SystemTables {
         tables.put("pg_timezone_abbrevs", ServerTables::timeZoneAbbreviations);
         tables.put("pg_timezone_names", ServerTables::timeZones);
         PublicationTables.addTo(tables);
+        TextSearchTables.addTo(tables);
         ClusterTables.addTo(tables);
         SubscriptionTables.addTo(tables);
         for (var name :

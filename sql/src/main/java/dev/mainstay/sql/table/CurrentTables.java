@@ -134,8 +134,7 @@ final class CurrentTables {
             throw changed(table);
         }
         for (var trigger : table.triggers()) {
-            if (!trigger.suppressesRedundantUpdates()
-                    && execution.catalog().routine(trigger.function()) == null) {
+            if (!trigger.isBuiltIn() && execution.catalog().routine(trigger.function()) == null) {
                 throw new SqlException(
                         SqlState.OBJECT_IN_USE,
                         "cannot fire trigger \"%s\" in the statement that has created its function"

@@ -218,7 +218,15 @@ final class TableTriggers {
             if (!holds(enabled, old, fresh)) {
                 continue;
             }
-            var result = calls.call(table, trigger, event, old, fresh, null);
+            var result =
+                    calls.call(
+                            table,
+                            trigger,
+                            event,
+                            old,
+                            fresh,
+                            null,
+                            event == TriggerEvent.UPDATE ? updated : null);
             if (result == null) {
                 return false;
             }
@@ -335,7 +343,8 @@ final class TableTriggers {
                                         event,
                                         (PgRecord) rows[0],
                                         (PgRecord) rows[1],
-                                        changed);
+                                        changed,
+                                        null);
                 queue(trigger, event, call, old, fresh);
             }
         }
@@ -380,13 +389,13 @@ final class TableTriggers {
                 continue;
             }
             if (isBefore) {
-                calls.call(table, trigger, event, null, null, null);
+                calls.call(table, trigger, event, null, null, null, null);
             } else {
                 var changed = transitionRows(event);
                 Consumer<@Nullable Object[]> call =
                         turn -> {
                             if (Objects.equals(turn[0], statementState.ends.get(event))) {
-                                calls.call(table, trigger, event, null, null, changed);
+                                calls.call(table, trigger, event, null, null, changed, null);
                             }
                         };
                 queue(trigger, event, call, statementState.ends.get(event));

@@ -53,11 +53,6 @@ public final class TsVector {
         }
 
         public TsVector build() {
-            return build(POSITIONS_PER_LEXEME_MAX);
-        }
-
-        /// Builds the vector, with only the first `limit` positions of each lexeme.
-        public TsVector build(int limit) {
             var lexemes = new CheckedList<>(positions.keySet());
             lexemes.sort(Texts::compare);
             var out = new CheckedByteStream(4 + 16 * lexemes.size());
@@ -66,7 +61,7 @@ public final class TsVector {
                 var utf8 = lexeme.getBytes(StandardCharsets.UTF_8);
                 checkLexeme(utf8.length);
                 var all = Objects.requireNonNull(positions.get(lexeme)).build().toArray();
-                var kept = distinct(all, limit);
+                var kept = distinct(all);
                 var entry = ByteBuffer.allocate(utf8.length + 3 + 2 * kept.length);
                 entry.put(utf8).put((byte) 0).putShort((short) kept.length);
                 for (int position : kept) {
@@ -79,7 +74,7 @@ public final class TsVector {
 
         /// Sorts positions by their numbers. Of equal numbers the highest weight stays, except at
         /// the last possible number, where the first one stays.
-        private static int[] distinct(int[] positions, int limit) {
+        private static int[] distinct(int[] positions) {
             var order = new long[positions.length];
             for (int i = 0; i < order.length; i++) {
                 int number = number(positions[i]);
@@ -88,7 +83,7 @@ public final class TsVector {
             }
             Arrays.sort(order);
             int count = 0;
-            for (int i = 0; i < order.length && count < limit; i++) {
+            for (int i = 0; i < order.length && count < POSITIONS_PER_LEXEME_MAX; i++) {
                 if (i == 0 || order[i] >> 48 != order[i - 1] >> 48) {
                     positions[count++] = (int) order[i] & 0xFFFF;
                 }

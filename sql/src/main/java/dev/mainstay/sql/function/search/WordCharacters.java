@@ -1,11 +1,32 @@
 package dev.mainstay.sql.function.search;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.type.Ascii;
+import java.util.function.IntPredicate;
 
 /// The classes of characters that words consist of, as the GNU C library defines them for UTF-8.
 public final class WordCharacters {
 
     private WordCharacters() {}
+
+    /// Returns the character at an index, or 0 beyond the end of the text.
+    static int at(String text, int index) {
+        return index < text.length() ? text.codePointAt(index) : 0;
+    }
+
+    /// Returns the index of the first character from `start` on that is not skipped.
+    static int skip(String text, int start, IntPredicate isSkipped) {
+        Interrupts.check();
+        int index = start;
+        while (index < text.length()) {
+            int c = text.codePointAt(index);
+            if (!isSkipped.test(c)) {
+                break;
+            }
+            index += Character.charCount(c);
+        }
+        return index;
+    }
 
     static boolean isAsciiLetter(int c) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');

@@ -92,16 +92,17 @@ final class TriggerDefinition {
     }
 
     private String call(Trigger trigger) {
-        if (trigger.suppressesRedundantUpdates()) {
-            return BuiltInProcedures.get(trigger.function()).name() + "()";
+        var arguments = new StringJoiner(", ", "(", ")");
+        trigger.arguments().forEach(text -> arguments.add("'" + text.replace("'", "''") + "'"));
+        if (trigger.isBuiltIn()) {
+            return BuiltInProcedures.get(trigger.function()).name() + arguments;
         }
         var function = catalog.routine(trigger.function());
         if (function == null) {
             return "???()";
         }
         var schema = catalog.namespace(function.namespace());
-        var arguments = new StringJoiner(", ", "(", ")");
-        trigger.arguments().forEach(text -> arguments.add("'" + text.replace("'", "''") + "'"));
+
         boolean isVisible = catalog.searchPath().contains(function.namespace());
         return (isVisible || schema == null ? "" : IdentifierQuoting.quote(schema.name()) + ".")
                 + IdentifierQuoting.quote(function.name())

@@ -4,11 +4,13 @@ import static dev.mainstay.sql.system.function.ResultValues.oid;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.ExtensionMembers;
+import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.type.PgType;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `pg_table_is_visible` and its relatives, and `pg_get_userbyid`.
@@ -30,19 +32,21 @@ final class VisibilityFunctions {
                 .one(
                         "pg_operator_is_visible",
                         (call, id) -> isOperatorVisible(call.env().catalog(), oid(id)));
-        for (var kind :
-                new String[] {
-                    "conversion",
-                    "opclass",
-                    "opfamily",
-                    "ts_config",
-                    "ts_dict",
-                    "ts_parser",
-                    "ts_template"
-                }) {
+        for (var kind : new String[] {"conversion", "opclass", "opfamily"}) {
             builtins.one(
                     "pg_" + kind + "_is_visible",
                     (call, id) -> ExtensionMembers.isOnPath(oid(id), call.env().catalog()));
+        }
+        for (var kind : List.of("config", "dict", "parser", "template")) {
+            builtins.one(
+                    "pg_ts_" + kind + "_is_visible",
+                    (call, id) -> {
+                        var catalog = call.env().catalog();
+                        var object = TextSearchObject.find(catalog, oid(id));
+                        return object == null
+                                ? null
+                                : object.isVisible(catalog, catalog.searchPath());
+                    });
         }
         builtins.one("pg_statistics_obj_is_visible", (_, _) -> null);
     }

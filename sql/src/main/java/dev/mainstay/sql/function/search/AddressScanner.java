@@ -1,0 +1,159 @@
+package dev.mainstay.sql.function.search;
+
+import static dev.mainstay.sql.function.search.WordCharacters.isAsciiLetterOrDigit;
+import static dev.mainstay.sql.function.search.WordCharacters.isDigit;
+
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.kind.TokenType;
+import org.jspecify.annotations.Nullable;
+
+/// Recognizes hosts, URLs, e-mail addresses and file paths for [TextParser]. A method that returns
+/// an index returns the end of what it has found, or -1.
+///
+/// The scanner remembers how far a failed search went, because a search from a later start would
+/// fail at the same place. Otherwise a text such as `a_a_a_…` would take quadratic time.
+final class AddressScanner {
+
+    private final String text;
+    private int noHostBefore;
+    private int noPathBefore;
+
+    /// A sequence of labels.
+    ///
+    /// @param hostEnd the end of the last label that can be a top-level domain, or -1
+    private record Labels(int end, int hostEnd) {}
+
+    AddressScanner(String text) {
+        this.text = text;
+    }
+
+    /// Returns the host, URL or e-mail address that begins with an ASCII letter or digit, or null.
+    TextParser.@Nullable Token hostOrEmail(int start) {
+        if (start < noHostBefore) {
+            return null;
+        }
+        var labels = labels(start);
+        int end = peek(labels.end) == '@' ? email(labels.end) : -1;
+        if (end >= 0) {
+            return new TextParser.Token(TokenType.EMAIL, start, end);
+        }
+        if (labels.hostEnd < 0) {
+            noHostBefore = labels.end;
+            return null;
+        }
+        end = port(labels.hostEnd);
+        if (peek(end) == '/' && isInUrl(peek(end + 1))) {
+            return new TextParser.Token(
+                    TokenType.URL, start, WordCharacters.skip(text, end, AddressScanner::isInUrl));
+        }
+        return new TextParser.Token(TokenType.HOST, start, end);
+    }
+
+    /// Reads the host after the `@` at `sign`. The host must not itself begin an e-mail address.
+    int email(int sign) {
+        int end = -1;
+        // In a chain of hosts the last one counts, so the one before does not, and so on.
+        boolean isHost = false;
+        for (int at = sign; peek(at) == '@' && isAsciiLetterOrDigit(peek(at + 1)); ) {
+            int digitsEnd = WordCharacters.skip(text, at + 1, WordCharacters::isDigit);
+            var labels = labels(at + 1);
+            if (labels.hostEnd < 0 || (digitsEnd > at + 1 && exponent(digitsEnd) >= 0)) {
+                break;
+            }
+            end = at == sign ? port(labels.hostEnd) : end;
+            isHost = !isHost;
+            at = labels.end;
+        }
+        return isHost ? end : -1;
+    }
+
+    /// Reads the exponent of a number, such as `e-5`.
+    int exponent(int start) {
+        int digits = peek(start + 1) == '+' || peek(start + 1) == '-' ? start + 2 : start + 1;
+        boolean isExponent = (peek(start) == 'e' || peek(start) == 'E') && isDigit(peek(digits));
+        return isExponent ? WordCharacters.skip(text, digits, WordCharacters::isDigit) : -1;
+    }
+
+    private Labels labels(int start) {
+        int hostEnd = -1;
+        int end = WordCharacters.skip(text, start, WordCharacters::isAsciiLetterOrDigit);
+        while (".-_".indexOf(peek(end)) >= 0 && isAsciiLetterOrDigit(peek(end + 1))) {
+            int separator = end;
+            int lettersEnd = WordCharacters.skip(text, end + 1, WordCharacters::isAsciiLetter);
+            end = WordCharacters.skip(text, lettersEnd, WordCharacters::isAsciiLetterOrDigit);
+            if (peek(separator) == '.' && end == lettersEnd && end - separator > 2) {
+                hostEnd = end;
+            }
+        }
+        return new Labels(end, hostEnd);
+    }
+
+    private int port(int hostEnd) {
+        return peek(hostEnd) == ':' && isDigit(peek(hostEnd + 1))
+                ? WordCharacters.skip(text, hostEnd + 1, WordCharacters::isDigit)
+                : hostEnd;
+    }
+
+    private static boolean isInUrl(int c) {
+        return c > ' ' && c < 0x7F && "\"<>\\^`{|}".indexOf(c) < 0;
+    }
+
+    /// Reads the rest of a path whose first name ends at `nameEnd`.
+    int pathAfterName(int nameEnd) {
+        int end = nameEnd;
+        while (peek(end) == '.' && isNameStart(peek(end + 1))) {
+            end = name(end + 1);
+        }
+        int rest = peek(end) == '/' ? path(end) : -1;
+        return rest >= 0 ? rest : end > nameEnd ? end : -1;
+    }
+
+    /// Reads a path that begins with `/`, `~` or a dot.
+    int path(int start) {
+        if (start < noPathBefore) {
+            return -1;
+        }
+        int end = -1;
+        int at = peek(start) == '/' ? start + 1 : start;
+        while (true) {
+            Interrupts.check();
+            int next = at;
+            if (text.startsWith("..", at)) {
+                next += 2;
+                end =
+                        next == text.length()
+                                        || peek(next) == '/'
+                                        || WordCharacters.isSpace(peek(next))
+                                ? next
+                                : end;
+            } else {
+                // A path may contain a hidden file, but not begin with one.
+                next += peek(at) == '~' || peek(at) == '.' ? 1 : 0;
+                if (isNameStart(peek(next)) && !(at == start && peek(at) == '.')) {
+                    next = name(next);
+                    while (peek(next) == '.' && isNameStart(peek(next + 1))) {
+                        next = name(next + 1);
+                    }
+                    end = next;
+                }
+            }
+            if (next == at || peek(next) != '/') {
+                noPathBefore = end < 0 ? at : noPathBefore;
+                return end;
+            }
+            at = next + 1;
+        }
+    }
+
+    private static boolean isNameStart(int c) {
+        return isAsciiLetterOrDigit(c) || c == '_';
+    }
+
+    private int name(int start) {
+        return WordCharacters.skip(text, start, c -> isNameStart(c) || c == '-');
+    }
+
+    private int peek(int index) {
+        return WordCharacters.at(text, index);
+    }
+}

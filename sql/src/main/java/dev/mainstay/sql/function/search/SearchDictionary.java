@@ -1,0 +1,123 @@
+package dev.mainstay.sql.function.search;
+
+import dev.mainstay.sql.catalog.BuiltInTextSearch;
+import dev.mainstay.sql.catalog.TextSearchObject;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.text.CaseFunctions;
+import dev.mainstay.sql.type.Ascii;
+import dev.mainstay.sql.type.Texts;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A text search dictionary, ready to turn tokens into lexemes. Immutable.
+///
+/// @param isFilter true if the next dictionary gets the result
+public record SearchDictionary(Function<String, @Nullable String> lexizer, boolean isFilter) {
+
+    /// PostgreSQL does not stem a longer word, which can be no word of a human language.
+    private static final int STEMMED_BYTES_MAX = 1000;
+
+    /// Returns a token's lexeme, which is empty for a stop word, or null if the token is unknown.
+    @Nullable String lexize(String token) {
+        return lexizer.apply(token);
+    }
+
+    /// Makes a dictionary from its descriptor, and throws if its options are wrong.
+    public static SearchDictionary of(TextSearchObject dictionary) {
+        var options = OptionList.parse(dictionary.options());
+        return switch (dictionary.parent()) {
+            case BuiltInTextSearch.SIMPLE_TEMPLATE ->
+                    simple(byName(options, "simple dictionary", "StopWords", "Accept"));
+            case BuiltInTextSearch.SNOWBALL_TEMPLATE ->
+                    snowball(byName(options, "Snowball", "StopWords", "Language"));
+            case BuiltInTextSearch.UNACCENT_TEMPLATE ->
+                    unaccent(byName(options, "Unaccent", "Rules"));
+            default ->
+                    throw needsFile("a dictionary of the templates synonym, ispell and thesaurus");
+        };
+    }
+
+    private static Map<String, String> byName(
+            List<OptionList.Option> options, String template, String... names) {
+        var values = new HashMap<String, String>();
+        for (var option : options) {
+            var name =
+                    Arrays.stream(names)
+                            .filter(known -> Ascii.lower(known).equals(option.name()))
+                            .findAny()
+                            .orElseThrow(() ->
+                                    invalid(
+                                            "unrecognized "
+                                                    + template
+                                                    + " parameter: \""
+                                                    + option.name()
+                                                    + "\""));
+            if (values.put(name, option.value()) != null) {
+                throw invalid("multiple " + name + " parameters");
+            }
+        }
+        return values;
+    }
+
+    private static SearchDictionary simple(Map<String, String> options) {
+        var stopWords = StopWords.of(options.get("StopWords"));
+        boolean accepts =
+                switch (Ascii.lower(options.getOrDefault("Accept", "true"))) {
+                    case "true", "on", "1" -> true;
+                    case "false", "off", "0" -> false;
+                    default ->
+                            throw new SqlException(
+                                    SqlState.SYNTAX_ERROR, "accept requires a Boolean value");
+                };
+        return new SearchDictionary(
+                token -> {
+                    var word = CaseFunctions.lower(token);
+                    return word.isEmpty() || stopWords.contains(word) ? "" : accepts ? word : null;
+                },
+                false);
+    }
+
+    private static SearchDictionary snowball(Map<String, String> options) {
+        var stopWords = StopWords.of(options.get("StopWords"));
+        var stemmer = Stemmers.of(required(options, "Language"));
+        return new SearchDictionary(
+                token -> {
+                    var word = CaseFunctions.lower(token);
+                    if (word.isEmpty() || stopWords.contains(word)) {
+                        return "";
+                    }
+                    return Texts.byteLength(token) > STEMMED_BYTES_MAX ? word : stemmer.apply(word);
+                },
+                false);
+    }
+
+    private static SearchDictionary unaccent(Map<String, String> options) {
+        var rules = required(options, "Rules");
+        if (!rules.equals("unaccent")) {
+            throw needsFile("the rules file \"" + rules + "\"");
+        }
+        return new SearchDictionary(Unaccent::apply, true);
+    }
+
+    private static String required(Map<String, String> options, String name) {
+        var value = options.get(name);
+        if (value == null) {
+            throw invalid("missing " + name + " parameter");
+        }
+        return value;
+    }
+
+    static SqlException needsFile(String what) {
+        return SqlException.unsupported(what)
+                .withDetail("Text search reads no files on the server.");
+    }
+
+    private static SqlException invalid(String message) {
+        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
+    }
+}

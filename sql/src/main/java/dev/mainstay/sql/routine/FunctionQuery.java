@@ -1,0 +1,52 @@
+package dev.mainstay.sql.routine;
+
+import dev.mainstay.sql.ast.PreparableStmt;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.RowColumn;
+import dev.mainstay.sql.kind.TypeKind;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a query that a built-in function such as `ts_stat` gets as its argument.
+final class FunctionQuery {
+
+    private FunctionQuery() {}
+
+    /// See [dev.mainstay.sql.function.RoutineCalls#query].
+    static void run(
+            RoutineHost host,
+            String sql,
+            List<Integer> types,
+            String mismatch,
+            Consumer<@Nullable Object[]> sink) {
+        var statements = host.parse(sql);
+        if (statements.size() != 1
+                || !(statements.getFirst().stmt() instanceof PreparableStmt.SelectStmt)) {
+            throw new SqlException(
+                    SqlState.INVALID_CURSOR_DEFINITION,
+                    "cannot open "
+                            + (statements.size() == 1 ? "non-SELECT query" : "multi-query plan")
+                            + " as cursor");
+        }
+        var bindings = new RoutineHost.Bindings(List.of(), null, new Object[0]);
+        var result = host.run(new EmbeddedSql(sql, statements.getFirst()), bindings, false);
+        try (var rows = result.rows()) {
+            var columns = Objects.requireNonNullElse(result.columns(), List.<RowColumn>of());
+            if (!columns.stream()
+                    .map(column ->
+                            column.type().kind() == TypeKind.DOMAIN
+                                    ? column.type().base()
+                                    : column.type().oid())
+                    .toList()
+                    .equals(types)) {
+                throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, mismatch);
+            }
+            for (var row = rows.next(); row != null; row = rows.next()) {
+                sink.accept(row);
+            }
+        }
+    }
+}
