@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.Notice;
@@ -119,7 +120,9 @@ final class AnalyzeTables {
             if (!isOwn(relation, what)) {
                 continue;
             }
-            if (isStored(relation)) {
+            if (relation.isPartitioned()) {
+                tables.addAll(InheritanceTree.leaves(work.env().catalog(), relation));
+            } else if (isStored(relation)) {
                 tables.add(relation);
             } else {
                 warn(relation, what);

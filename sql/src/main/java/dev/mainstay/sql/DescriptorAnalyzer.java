@@ -47,6 +47,11 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
         return RowRuleReader.read(table, new SessionPlanContext(env, tables));
     }
 
+    @Override
+    public Expr overRow(Relation table, String sql) {
+        return RowRuleReader.row(table, simplified(read(env.catalog(), table, sql, 0, -1)));
+    }
+
     private Expr simplified(Expr expression) {
         return RowRuleReader.simplified(expression, new SessionPlanContext(env, tables));
     }

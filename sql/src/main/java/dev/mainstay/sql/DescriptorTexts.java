@@ -1,16 +1,21 @@
 package dev.mainstay.sql;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.PreparableStmt;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.PartitionBound;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.deparse.DeparseStyle;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.deparse.ObjectDescriptions;
+import dev.mainstay.sql.deparse.PartitionText;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
@@ -20,6 +25,7 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.routine.RoutineExecutor;
 import dev.mainstay.sql.service.ObjectDescriber;
 import dev.mainstay.sql.service.StoredSqlDisplay;
+import dev.mainstay.sql.system.InheritanceTables;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +83,15 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
                         .anyMatch(policy -> policy.conditions().contains(sql))) {
             var query = Analyzer.forDefinitions(context()).readPolicyCondition(sql, relation);
             return deparser(isPretty).expression(Objects.requireNonNull(query.where), relation);
+        }
+        var partition = InheritanceTables.partitionOf(sql, env.catalog());
+        var parent =
+                partition == null
+                        ? null
+                        : InheritanceTree.partitionedParent(env.catalog(), partition);
+        if (partition != null && parent != null) {
+            return new PartitionText(env.catalog(), deparser(isPretty), parent)
+                    .bound(requireNonNull(partition.inheritance().bound()));
         }
         if (sql.isEmpty() || QUERY.matcher(sql).lookingAt()) {
             throw notShown("input is a query, not an expression");
@@ -141,6 +156,28 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
     @Override
     public String key(String sql, Relation relation, boolean isPretty) {
         return deparser(isPretty).operand(read(sql, relation), relation);
+    }
+
+    @Override
+    public String boundValues(Relation parent, List<PartitionBound.Datum> values) {
+        return new PartitionText(env.catalog(), deparser(false), parent).values(values);
+    }
+
+    @Override
+    public @Nullable String partitionConstraint(Relation partition) {
+        var catalog = env.catalog();
+        var conditions = new ArrayList<String>();
+        for (var table : InheritanceTree.withAncestors(catalog, partition).reversed()) {
+            var parent = InheritanceTree.partitionedParent(catalog, table);
+            if (parent != null) {
+                conditions.addAll(
+                        new PartitionText(catalog, Deparser.forStorage(catalog), parent)
+                                .conditions(requireNonNull(table.inheritance().bound())));
+            }
+        }
+        return conditions.isEmpty()
+                ? null
+                : expression(String.join(" AND ", conditions), partition, false);
     }
 
     @Override

@@ -110,7 +110,9 @@ final class PastTableLookup implements PastTables {
                                 "relation \"" + name.text() + "\" did not exist at that time")
                         .withHint("Use the name that the table had then.");
             }
-            if (table.storage() == 0 || table.sequence() != null || table.session() != 0) {
+            if ((table.storage() == 0 && !table.isPartitioned())
+                    || table.sequence() != null
+                    || table.session() != 0) {
                 throw SqlException.unsupported("FOR SYSTEM_TIME on \"" + table.name() + "\"")
                         .withHint(
                                 "The clause reads permanent tables and materialized views. SET"

@@ -173,7 +173,8 @@ record PlannedStatement(
 
     @Override
     public boolean isQueryOf(int relation) {
-        return accesses.stream().anyMatch(access -> access.relation() == relation)
+        return (plan.relations().contains(relation)
+                        || accesses.stream().anyMatch(access -> access.relation() == relation))
                 && accesses.stream()
                         .noneMatch(access -> access.purpose() == TableUse.Purpose.WRITE);
     }

@@ -14,13 +14,16 @@ import dev.mainstay.sql.plan.PlanContext;
 import dev.mainstay.sql.plan.SizedStatistics;
 import dev.mainstay.sql.plan.Statistics;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.routine.SqlFunctionInliner;
 import dev.mainstay.sql.type.PgArray;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Gives the planner a session's catalog, statistics and settings, and folds constants for it.
@@ -37,6 +40,9 @@ final class SessionPlanContext implements PlanContext {
     private final @Nullable SqlFunctionInliner inliner;
     private final @Nullable Object[] arguments;
     private boolean hasSkewedColumn;
+
+    /// The partitions and inheritance children to lock. They need no privileges.
+    final List<TableUse> children = new ArrayList<>(0);
 
     /// The statistics by table. Every estimate needs them, and asking the store for a table's size
     /// is slow.
@@ -86,6 +92,11 @@ final class SessionPlanContext implements PlanContext {
     @Override
     public void noteSkewedColumn() {
         hasSkewedColumn = true;
+    }
+
+    @Override
+    public void noteChild(int relation, TableUse.Purpose purpose) {
+        children.add(new TableUse(relation, 0, purpose, "", Set.of(), Set.of()));
     }
 
     boolean hasSkewedColumn() {

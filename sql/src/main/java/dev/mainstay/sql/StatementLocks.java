@@ -10,6 +10,7 @@ import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The locks that a statement takes on its tables and views before it runs, in PostgreSQL's modes.
 record StatementLocks(List<Lock> locks) {
@@ -27,6 +28,13 @@ record StatementLocks(List<Lock> locks) {
                         .map(access -> new Lock(access.relation(), mode(access.purpose())))
                         .distinct()
                         .toList());
+    }
+
+    StatementLocks and(StatementLocks later) {
+        return later.locks.isEmpty()
+                ? this
+                : new StatementLocks(
+                        Stream.concat(locks.stream(), later.locks.stream()).distinct().toList());
     }
 
     static StatementLocks forReading(Collection<Integer> relations, CatalogView catalog) {

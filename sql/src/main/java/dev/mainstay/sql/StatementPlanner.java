@@ -119,7 +119,8 @@ final class StatementPlanner {
                     parameterTypes,
                     columns,
                     List.copyOf(accesses),
-                    StatementLocks.of(accesses, catalog),
+                    StatementLocks.of(accesses, catalog)
+                            .and(StatementLocks.of(context.children, catalog)),
                     List.copyOf(schemas),
                     List.copyOf(inliner.routines()),
                     StrictReadExemptions.needed(statement, query, plan, catalog),

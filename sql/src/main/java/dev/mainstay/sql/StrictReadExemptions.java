@@ -75,6 +75,7 @@ final class StrictReadExemptions {
                 || modify.command() != Query.Command.INSERT
                 || !plan.subPlans().isEmpty()
                 || !modify.table().triggers().isEmpty()
+                || modify.table().isPartitioned()
                 || !isValues(modify.input())
                 || !query.ctes.isEmpty()
                 || !alwaysWrites(modify)) {

@@ -8,6 +8,8 @@ public enum DdlExpressionKind {
     GENERATED(ExpressionKind.GENERATED),
     INDEX(ExpressionKind.INDEX),
     INDEX_PREDICATE(ExpressionKind.INDEX_PREDICATE),
+    PARTITION_KEY(ExpressionKind.PARTITION),
+    PARTITION_BOUND(ExpressionKind.PARTITION_BOUND),
     /// USING of ALTER COLUMN … TYPE.
     TRANSFORM(ExpressionKind.TRANSFORM),
     /// The row filter of a published table.

@@ -52,6 +52,7 @@ enum ExpressionKind {
             "partition key expressions",
             "partition key expression",
             Allowed.NOTHING),
+    PARTITION_BOUND("partition bound", "partition bound", "partition bound", Allowed.NOTHING),
     COPY_WHERE("WHERE", "COPY FROM WHERE conditions", "COPY FROM WHERE condition", Allowed.NOTHING);
 
     private enum Allowed {

@@ -42,7 +42,7 @@ final class TargetTables {
 
     static WriteTarget open(QueryScope scope, RangeVar name) {
         var relation = RelationLookup.get(scope.analysis, name);
-        if (scope.query.command == Query.Command.MERGE && relation.kind() != RelationKind.TABLE) {
+        if (scope.query.command == Query.Command.MERGE && !relation.kind().isTable()) {
             throw notForMerge(relation);
         }
         if (relation.kind() == RelationKind.VIEW && hasTrigger(relation, scope.query.command)) {
@@ -91,7 +91,7 @@ final class TargetTables {
     private static WriteTarget openView(QueryScope scope, Relation view, RangeVar name) {
         int entry = scope.query.range.size() + 1;
         var opened = UpdatableViews.open(scope.analysis, view, scope.query.command, entry);
-        RangeTable.table(scope, opened.base(), false, null, true);
+        RangeTable.table(scope, opened.base(), opened.isOnly(), null, true);
         scope.query.resultEntry = entry;
         scope.query.writtenView = view.oid();
         scope.query.innerViews.addAll(opened.innerViews());

@@ -36,6 +36,7 @@ final class UpdatableViews {
     /// @param checks the conditions of WITH CHECK OPTION, innermost first
     record ResolvedView(
             Relation base,
+            boolean isOnly,
             int entry,
             List<Expr> columns,
             List<Expr> conditions,
@@ -134,7 +135,8 @@ final class UpdatableViews {
                             view.name(),
                             replace(again, source, 0, below.columns())));
         }
-        return new ResolvedView(below.base(), entry, columns, conditions, isBarrier, inner, checks);
+        return new ResolvedView(
+                below.base(), below.isOnly(), entry, columns, conditions, isBarrier, inner, checks);
     }
 
     /// Analyzes a view whose expressions move into the writing statement. Their subqueries keep the
@@ -177,7 +179,8 @@ final class UpdatableViews {
         for (var column : relation.columns()) {
             columns.add(new Expr.Var(entry, column.number(), column.type(), column.typmod(), 0, 0));
         }
-        return new ResolvedView(relation, entry, columns, List.of(), false, List.of(), List.of());
+        return new ResolvedView(
+                relation, table.isOnly(), entry, columns, List.of(), false, List.of(), List.of());
     }
 
     /// Replaces references to entry `source`, `depth` levels out, by the expressions in `columns`.

@@ -54,6 +54,7 @@ final class CatalogContents {
     PersistentMap<Integer, Relation> indexes = new PersistentMap<>();
     PersistentMap<Name, Relation> indexNames = new PersistentMap<>();
     PersistentMap<Listed, Relation> referencing = new PersistentMap<>();
+    PersistentMap<Listed, Relation> children = new PersistentMap<>();
     PersistentMap<Listed, CatalogObject> mentioning = new PersistentMap<>();
     PersistentMap<Listed, CatalogObject> constraintNames = new PersistentMap<>();
     PersistentMap<Integer, Namespace> namespaces = new PersistentMap<>();
@@ -76,6 +77,7 @@ final class CatalogContents {
         indexes = base.indexes;
         indexNames = base.indexNames;
         referencing = base.referencing;
+        children = base.children;
         mentioning = base.mentioning;
         constraintNames = base.constraintNames;
         namespaces = base.namespaces;
@@ -167,6 +169,9 @@ final class CatalogContents {
     private void index(Relation relation, @Nullable Relation value) {
         relations = relations.with(relation.oid(), value);
         relationNames = relationNames.with(new Name(relation.namespace(), relation.name()), value);
+        for (int parent : relation.inheritance().parents()) {
+            children = children.with(new Listed(parent, "", relation.key()), value);
+        }
         for (var index : relation.indexes()) {
             indexes = indexes.with(index.oid(), value);
             indexNames = indexNames.with(new Name(relation.namespace(), index.name()), value);

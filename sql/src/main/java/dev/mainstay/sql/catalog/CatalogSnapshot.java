@@ -226,6 +226,11 @@ public final class CatalogSnapshot implements CatalogView {
     }
 
     @Override
+    public List<Relation> children(int table) {
+        return CatalogContents.listed(contents.children, table, "");
+    }
+
+    @Override
     public @Nullable PgType type(int oid) {
         return contents.types.of(oid);
     }

@@ -77,6 +77,10 @@ public interface CatalogView {
     /// Returns the tables with a foreign key that refers to `table`.
     List<Relation> referencing(int table);
 
+    /// Returns the partitions or inheritance children of a table by their oids: see
+    /// [InheritanceTree].
+    List<Relation> children(int table);
+
     @Nullable PgType type(int oid);
 
     @Nullable PgType type(int namespace, String name);

@@ -84,6 +84,8 @@ final class MentionedOids {
         for (var index : relation.indexes()) {
             index.parts().forEach(part -> addCollation(part.collation()));
         }
+        oids.addAll(relation.inheritance().parents());
+        oids.addAll(relation.inheritance().parentParts().values());
         for (var constraint : relation.constraints()) {
             var key = constraint.foreign();
             add(constraint.oid(), constraint.index(), key == null ? 0 : key.table());

@@ -46,7 +46,7 @@ public final class NewestCatalog {
                 && CatalogStore.decode(Key.wrap(key), newest) instanceof Relation table
                 // An unchanged descriptor is stored again when a foreign key begins to refer to it.
                 && old.version() != table.version()
-                && old.storage() != 0
+                && (old.storage() != 0 || old.isPartitioned())
                 && old.storage() == table.storage()
                 && old.columns().equals(table.columns())
                 && oids(old).equals(oids(table))
@@ -159,6 +159,7 @@ public final class NewestCatalog {
                 rules.references(),
                 rules.triggers(),
                 table.replicaIdentity(),
-                table.rowSecurity());
+                table.rowSecurity(),
+                table.inheritance());
     }
 }

@@ -334,7 +334,8 @@ public final class PastCatalog {
                 r.references(),
                 r.triggers(),
                 r.replicaIdentity(),
-                r.rowSecurity());
+                r.rowSecurity(),
+                r.inheritance());
     }
 
     private static UserType withOwner(UserType t, int owner) {

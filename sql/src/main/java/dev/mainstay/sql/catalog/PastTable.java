@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A table as FOR SYSTEM_TIME AS OF reads it within a statement of the present.
@@ -20,13 +21,27 @@ import org.jspecify.annotations.Nullable;
 ///   that time, described by types that exist now. It carries its revision as an option, which no
 ///   stored descriptor can have
 /// @param catalog the [PastCatalog], by which privileges are checked
-public record PastTable(Relation descriptor, CatalogView catalog) {
+/// @param descendants the like descriptors of its partitions or inheritance children, by oid
+public record PastTable(
+        Relation descriptor, CatalogView catalog, Map<Integer, Relation> descendants) {
 
     private static final String REVISION = "ha.revision";
 
     /// @param current the statement's catalog
     /// @param isKept tests whether an index still has its entries
     public static PastTable of(
+            Relation table, CatalogView then, CatalogView current, Predicate<Index> isKept) {
+        var descendants =
+                InheritanceTree.withDescendants(then, table).stream()
+                        .skip(1)
+                        .collect(
+                                Collectors.toMap(
+                                        Relation::oid,
+                                        child -> descriptor(child, then, current, isKept)));
+        return new PastTable(descriptor(table, then, current, isKept), then, descendants);
+    }
+
+    private static Relation descriptor(
             Relation table, CatalogView then, CatalogView current, Predicate<Index> isKept) {
         var columns =
                 table.columns().stream().map(column -> column(column, then, current)).toList();
@@ -43,30 +58,28 @@ public record PastTable(Relation descriptor, CatalogView catalog) {
                 indexes.add(usable);
             }
         }
-        var descriptor =
-                new Relation(
-                        table.oid(),
-                        table.namespace(),
-                        table.name(),
-                        table.kind(),
-                        table.owner(),
-                        columns,
-                        List.copyOf(indexes),
-                        table.constraints().stream()
-                                .filter(c -> c.kind() == ConstraintKind.PRIMARY_KEY)
-                                .toList(),
-                        table.storage(),
-                        null,
-                        null,
-                        isUnchanged(table.rowType(), then, current) ? table.rowType() : Oids.RECORD,
-                        0,
-                        0,
-                        false,
-                        table.isPopulated(),
-                        Map.of(REVISION, Long.toString(then.pastRevision())),
-                        table.version(),
-                        List.of());
-        return new PastTable(descriptor, then);
+        return new Relation(
+                table.oid(),
+                table.namespace(),
+                table.name(),
+                table.kind(),
+                table.owner(),
+                columns,
+                List.copyOf(indexes),
+                table.constraints().stream()
+                        .filter(c -> c.kind() == ConstraintKind.PRIMARY_KEY)
+                        .toList(),
+                table.storage(),
+                null,
+                null,
+                isUnchanged(table.rowType(), then, current) ? table.rowType() : Oids.RECORD,
+                0,
+                0,
+                false,
+                table.isPopulated(),
+                Map.of(REVISION, Long.toString(then.pastRevision())),
+                table.version(),
+                List.of());
     }
 
     /// Returns the revision as of which a statement with this catalog reads a table, or 0 for the

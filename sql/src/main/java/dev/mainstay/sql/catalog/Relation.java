@@ -55,7 +55,8 @@ public record Relation(
         List<Reference> references,
         List<Trigger> triggers,
         ReplicaIdentity replicaIdentity,
-        RowSecurity rowSecurity)
+        RowSecurity rowSecurity,
+        Inheritance inheritance)
         implements CatalogObject {
 
     /// Creates a relation without triggers, and with the default replica identity.
@@ -101,7 +102,8 @@ public record Relation(
                 references,
                 List.of(),
                 ReplicaIdentity.DEFAULT,
-                RowSecurity.NONE);
+                RowSecurity.NONE,
+                Inheritance.NONE);
     }
 
     /// A trigger of the relation.
@@ -333,6 +335,20 @@ public record Relation(
             int keyVersion,
             Collator collator) {
 
+        /// Returns the same key for another column number, or another text of its expression.
+        public Part withSource(int number, @Nullable String sql) {
+            return new Part(
+                    number,
+                    sql,
+                    type,
+                    isDescending,
+                    areNullsFirst,
+                    operatorClass,
+                    collation,
+                    keyVersion,
+                    collator);
+        }
+
         /// Returns the column with the newest forms of its keys.
         public Part renewed(int version) {
             return new Part(
@@ -392,6 +408,10 @@ public record Relation(
             int ownerColumn,
             boolean isIdentity,
             long first) {}
+
+    public boolean isPartitioned() {
+        return kind == RelationKind.PARTITIONED_TABLE;
+    }
 
     /// Returns the column with this attribute number, even if it is dropped.
     public Column column(int number) {
@@ -459,7 +479,9 @@ public record Relation(
     /// Returns the storage numbers under which the relation has keys.
     public List<Integer> storages() {
         var storages = new ArrayList<Integer>(storage == 0 ? List.of() : List.of(storage));
-        indexes.stream().filter(index -> !index.holdsRows()).forEach(i -> storages.add(i.storage));
+        indexes.stream()
+                .filter(index -> !index.holdsRows() && index.storage != 0)
+                .forEach(i -> storages.add(i.storage));
         return storages;
     }
 }

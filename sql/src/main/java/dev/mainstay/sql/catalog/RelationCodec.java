@@ -75,7 +75,13 @@ final class RelationCodec {
                         relation.rowSecurity().equals(RowSecurity.NONE)
                                 ? null
                                 : relation.rowSecurity(),
-                        RowSecurity::write);
+                        RowSecurity::write)
+                .since(Feature.PARTITIONS)
+                .optional(
+                        relation.inheritance().equals(Inheritance.NONE)
+                                ? null
+                                : relation.inheritance(),
+                        InheritanceCodec::write);
     }
 
     static Relation read(CatalogFieldReader from) {
@@ -102,7 +108,9 @@ final class RelationCodec {
                 from.list(RelationCodec::trigger),
                 Objects.requireNonNullElse(
                         from.optional(RelationCodec::identity), ReplicaIdentity.DEFAULT),
-                Objects.requireNonNullElse(from.optional(RowSecurity::read), RowSecurity.NONE));
+                Objects.requireNonNullElse(from.optional(RowSecurity::read), RowSecurity.NONE),
+                Objects.requireNonNullElse(
+                        from.optional(InheritanceCodec::read), Inheritance.NONE));
     }
 
     private static void identity(CatalogFieldWriter to, ReplicaIdentity identity) {
@@ -250,7 +258,7 @@ final class RelationCodec {
                 || type == Oids.REGDICTIONARY;
     }
 
-    private static void part(CatalogFieldWriter to, Part part) {
+    static void part(CatalogFieldWriter to, Part part) {
         to.uses(Feature.MORE_KEY_TYPES, NEWER_OPERATOR_CLASSES.contains(part.operatorClass()))
                 .uses(Feature.TEXT_SEARCH, isTextSearchKey(part.type()))
                 .number(part.column())
@@ -269,7 +277,7 @@ final class RelationCodec {
                         CollationCodec::writeCollator);
     }
 
-    private static Part part(CatalogFieldReader from) {
+    static Part part(CatalogFieldReader from) {
         return new Part(
                 from.number(),
                 from.optional(),

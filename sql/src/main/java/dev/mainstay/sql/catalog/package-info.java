@@ -22,6 +22,8 @@
 /// - Collations: [Collation], [CollationCatalog], [PredefinedCollations], [LibcLocales],
 ///   [CollationCodec].
 /// - Built in: [BuiltInObjects], [SystemRelations], [SystemViews], [ClusterRelations], [EtcdTable].
+/// - Partitions and inheritance: [Inheritance], [InheritanceTree], [InheritanceCodec],
+///   [PartitionKey], [PartitionBound], [ColumnMap].
 @NullMarked
 package dev.mainstay.sql.catalog;
 

@@ -5,6 +5,7 @@ import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.ast.TableElement.ForeignKey;
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.error.SqlException;
@@ -46,7 +47,7 @@ final class AddColumn {
         AlterTableState.withoutErrorPosition(() -> columns.finish(table.draft, definition));
         table.store(columns.sequences);
         if (table.draft.storage != 0) {
-            fill(table.column(name), columns);
+            fill(table.column(name), columns.sequences);
         }
         for (var constraint : definition.constraints()) {
             switch (constraint.contype()) {
@@ -58,10 +59,18 @@ final class AddColumn {
         }
     }
 
-    private void fill(Column column, ColumnDdl columns) {
+    /// Gives the existing rows of a child their value for a column that it has from its parent.
+    void fillInherited(String name) {
+        new RowTypeUsers(ddl, table.draft.rowType).check(table.draft);
+        if (table.draft.storage != 0) {
+            fill(table.column(name), List.of());
+        }
+    }
+
+    private void fill(Column column, List<Relation> sequences) {
         var text = column.defaultText();
         if (column.identity() != IdentityKind.NONE) {
-            int sequence = columns.sequences.getFirst().oid();
+            int sequence = sequences.getFirst().oid();
             table.values.put(column.number(), new Expr.NextValue(sequence, column.type()));
             table.needsRewrite = true;
             return;

@@ -78,7 +78,7 @@ final class AlterColumnType {
             table.draft.columns.set(column.number() - 1, changed.build());
         }
         new ForeignKeyDdl(ddl, table.naming).checkTypes(table.draft.build());
-        if (table.draft.storage != 0) {
+        if (table.draft.storage != 0 || table.draft.partitionKey != null) {
             AlterTableState.withoutErrorPosition(() -> rebuildTexts(column.number()));
         }
     }

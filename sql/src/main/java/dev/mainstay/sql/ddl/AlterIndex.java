@@ -20,6 +20,11 @@ final class AlterIndex {
         if (index == null) {
             throw DdlErrors.wrongKind(found.name(), "an index");
         }
+        if (actions.getFirst() instanceof AlterTableCmd.AttachPartition attach
+                && attach.bound() == null) {
+            new PartitionDdl(ddl).attachIndex(found.relation(), index, attach.name());
+            return;
+        }
         var options = index.options();
         for (var action : actions) {
             switch (action) {

@@ -37,20 +37,15 @@ final class AlterTable {
             return;
         }
         ddl.checkUnused(relation, "ALTER TABLE");
-        var alteration = new AlterTableState(ddl, relation);
-        for (var action : statement.cmds()) {
-            checkKind(relation, action);
-            alteration.queue.add(action);
-        }
-        boolean hasOtherColumns =
-                statement.cmds().stream()
-                        .anyMatch(action ->
-                                action instanceof AlterTableCmd.AddColumn
-                                        || action instanceof AlterTableCmd.DropColumn);
-        var views = hasOtherColumns ? StoredSqlRewrite.ofViews(ddl, relation.oid()) : null;
-        alteration.run();
-        if (views != null) {
-            views.finish();
+        statement.cmds().forEach(action -> checkKind(relation, action));
+        var partitions = new PartitionDdl(ddl);
+        switch (statement.cmds().getFirst()) {
+            case AlterTableCmd.AttachPartition attach -> partitions.attach(relation, attach);
+            case AlterTableCmd.DetachPartition detach ->
+                    new ConcurrentDetach(ddl).runAtOnce(relation, detach);
+            default ->
+                    new RecursiveAlter(ddl, relation, statement.cmds())
+                            .run(!name.inh(), lock(statement));
         }
     }
 
@@ -69,6 +64,10 @@ final class AlterTable {
                                 when constraint.fk() != null ->
                                 TableLockMode.SHARE_ROW_EXCLUSIVE;
                         case AlterTableCmd.SwitchTrigger _ -> TableLockMode.SHARE_ROW_EXCLUSIVE;
+                        case AlterTableCmd.AttachPartition _ ->
+                                TableLockMode.SHARE_UPDATE_EXCLUSIVE;
+                        case AlterTableCmd.DetachPartition detach when detach.isFinalize() ->
+                                TableLockMode.SHARE_UPDATE_EXCLUSIVE;
                         default -> TableLockMode.ACCESS_EXCLUSIVE;
                     };
             strongest = Math.max(strongest, mode);
@@ -80,7 +79,7 @@ final class AlterTable {
     private static void checkKind(Relation relation, AlterTableCmd action) {
         boolean isFine =
                 switch (relation.kind()) {
-                    case TABLE -> true;
+                    case TABLE, PARTITIONED_TABLE -> true;
                     case VIEW ->
                             action instanceof AlterTableCmd.ColumnDefault
                                     || action instanceof AlterTableCmd.ChangeOwner
@@ -93,7 +92,7 @@ final class AlterTable {
                     case SEQUENCE ->
                             action instanceof AlterTableCmd.SetLogged
                                     || action instanceof AlterTableCmd.ChangeOwner;
-                    case INDEX, MATERIALIZED_VIEW, PARTITIONED_TABLE ->
+                    case INDEX, MATERIALIZED_VIEW ->
                             action instanceof AlterTableCmd.ChangeOwner
                                     || action instanceof AlterTableCmd.RelOptions
                                     || action instanceof AlterTableCmd.SetStatistics
@@ -136,6 +135,10 @@ final class AlterTable {
             case AlterTableCmd.DropConstraint _ -> "DROP CONSTRAINT";
             case AlterTableCmd.AlterColumnType _ -> "ALTER COLUMN ... SET DATA TYPE";
             case AlterTableCmd.ChangeOwner _ -> "OWNER TO";
+            case AlterTableCmd.AttachPartition _ -> "ATTACH PARTITION";
+            case AlterTableCmd.DetachPartition _ -> "DETACH PARTITION";
+            case AlterTableCmd.AddInherit _ -> "INHERIT";
+            case AlterTableCmd.DropInherit _ -> "NO INHERIT";
             case AlterTableCmd.ClusterOn _ -> "CLUSTER ON";
             case AlterTableCmd.SetTableSpace _ -> "SET TABLESPACE";
             case AlterTableCmd.RelOptions _ -> "SET";

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /// The state of one ALTER TABLE: the relation's draft, and the work on its rows that is due at the
 /// end. PostgreSQL's `AlteredTableInfo`.
@@ -66,12 +65,7 @@ final class AlterTableState {
         return column;
     }
 
-    void run() {
-        queue.forEach(this::apply);
-        finish();
-    }
-
-    private void apply(AlterTableCmd action) {
+    void apply(AlterTableCmd action) {
         switch (action) {
             case AlterTableCmd.AddColumn add -> new AddColumn(this).run(add);
             case AlterTableCmd.AlterColumnType type -> new AlterColumnType(this).run(type);
@@ -112,6 +106,10 @@ final class AlterTableState {
             case AlterTableCmd.ReplicaIdentity identity ->
                     new ReplicaIdentityDdl(ddl, draft).set(identity);
             case AlterTableCmd.DropOids _ -> {}
+            case AlterTableCmd.AddInherit(var parent) ->
+                    new ParentLinks(ddl, draft).inherit(parent);
+            case AlterTableCmd.DropInherit(var parent) ->
+                    new ParentLinks(ddl, draft).disinherit(parent);
             case AlterTableCmd.SwitchTrigger(var what, var name) ->
                     TriggerDdl.setFiring(draft, what, name);
             case AlterTableCmd.RowSecurity(var what) -> PolicyDdl.setSwitch(draft, what);
@@ -227,6 +225,11 @@ final class AlterTableState {
         }
         var index = new KeyConstraintDdl(ddl, naming).addToExisting(draft, constraint);
         notNull.addAll(index.isPrimary() ? nullable : List.of());
+        build(index);
+    }
+
+    /// Has the rows put into a new index of the draft at the end.
+    void build(Index index) {
         if (index.holdsRows()) {
             needsRewrite = true;
         } else {
@@ -256,7 +259,7 @@ final class AlterTableState {
                     var changed = new ConstraintDraft(constraint);
                     changed.isValidated = true;
                     var valid = changed.build();
-                    draft.constraints.set(i, valid);
+                    ReferencedPartitions.setDeferral(draft, valid.oid(), valid);
                     unchecked.add(valid);
                 }
                 return;
@@ -278,7 +281,7 @@ final class AlterTableState {
                 var changed = new ConstraintDraft(constraint);
                 changed.isDeferrable = action.attributes().deferrable();
                 changed.isDeferred = action.attributes().initdeferred();
-                draft.constraints.set(i, changed.build());
+                ReferencedPartitions.setDeferral(draft, constraint.oid(), changed.build());
                 return;
             }
         }
@@ -309,7 +312,13 @@ final class AlterTableState {
 
     /// Stores the descriptor, then rewrites the table or fills its new indexes, and validates
     /// constraints.
-    private void finish() {
+    void finish() {
+        finishRows().run();
+    }
+
+    /// Does the same as [#finish], but returns the validation of the foreign keys over changed
+    /// columns.
+    Runnable finishRows() {
         var changed = values.keySet().stream().filter(n -> n <= before.columns().size()).toList();
         var keys = new ForeignKeyDdl(ddl, naming).lockKeysOver(draft.build(), changed);
         Relation after;
@@ -327,11 +336,13 @@ final class AlterTableState {
         for (var constraint : unchecked) {
             ddl.rewrite().check(ddl.rewriteContext(), after, constraint);
         }
-        for (var key : keys) {
-            var child = key.child() == after.oid() ? after : ddl.view().relation(key.child());
-            ddl.rewrite()
-                    .check(ddl.rewriteContext(), Objects.requireNonNull(child), key.constraint());
-        }
+        return () ->
+                keys.forEach(key ->
+                        ddl.rewrite()
+                                .check(
+                                        ddl.rewriteContext(),
+                                        ddl.current(key.child()),
+                                        key.constraint()));
     }
 
     private void checkNotNull(Relation table) {

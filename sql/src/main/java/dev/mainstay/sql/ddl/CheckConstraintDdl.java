@@ -26,6 +26,15 @@ final class CheckConstraintDdl {
         }
         var condition =
                 new StoredSqlWriter(ddl).condition(written, table.build(), DdlExpressionKind.CHECK);
+        var merged =
+                new InheritedColumns(ddl, table)
+                        .mergeLocalCheck(
+                                constraint.conname(),
+                                condition.text(),
+                                constraint.attributes().isNoInherit());
+        if (merged != null) {
+            return merged;
+        }
         var columns = condition.columns();
         var draft =
                 new ConstraintDraft(

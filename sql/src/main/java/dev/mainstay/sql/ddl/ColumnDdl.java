@@ -63,8 +63,10 @@ final class ColumnDdl {
     /// Adds the column. [#finish] sets its default once all columns exist.
     void add(RelationDraft table, ColumnDef definition) {
         var name = definition.colname();
-        checkName(table, name);
-        if (table.columns.size() >= COLUMNS_MAX) {
+        var inherited = new InheritedColumns(ddl, table);
+        int number = inherited.numberFor(name);
+        checkNotSystem(name);
+        if (number > COLUMNS_MAX) {
             throw new SqlException(
                     SqlState.TOO_MANY_COLUMNS, "tables can have at most 1600 columns");
         }
@@ -73,7 +75,7 @@ final class ColumnDdl {
             throw SqlException.unsupported("CREATE TABLE … OF");
         }
         var serial = written.names().size() == 1 ? SERIALS.get(written.names().getFirst()) : null;
-        var column = new ColumnDraft(table.columns.size() + 1, name, serial == null ? 0 : serial);
+        var column = new ColumnDraft(number, name, serial == null ? 0 : serial);
         if (serial == null) {
             setType(table, column, written, definition.collClause());
         } else if (!written.arrayBounds().isEmpty()) {
@@ -97,15 +99,7 @@ final class ColumnDdl {
         } else if (declared.identity != null) {
             identity(table, column, declared.identity);
         }
-        table.columns.add(column.build());
-    }
-
-    private static void checkName(RelationDraft table, String name) {
-        if (table.column(name) != null) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_COLUMN, "column \"" + name + "\" specified more than once");
-        }
-        checkNotSystem(name);
+        inherited.putLocal(column.build());
     }
 
     static boolean isSystem(String name) {

@@ -45,7 +45,7 @@ final class CreateIndex {
     @Nullable Index run(IndexStmt statement, boolean mayDefer) {
         var method = method(statement.accessMethod());
         var found = ddl.get(statement.relation());
-        if (found.kind() != RelationKind.TABLE && found.kind() != RelationKind.MATERIALIZED_VIEW) {
+        if (!found.kind().isTable() && found.kind() != RelationKind.MATERIALIZED_VIEW) {
             throw new SqlException(
                     SqlState.WRONG_OBJECT_TYPE,
                     "cannot create index on relation \"" + found.name() + "\"");
@@ -53,6 +53,12 @@ final class CreateIndex {
         ddl.permissions().checkOwner(found);
         ddl.permissions().checkCreate(found.relation().namespace());
         var table = found.relation();
+        if (table.isPartitioned() && statement.concurrent()) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "cannot create index on partitioned table \"%s\" concurrently"
+                            .formatted(table.name()));
+        }
         boolean isDeferred = mayDefer && table.session() == 0;
         if (isDeferred) {
             ddl.lockForSession(table);
@@ -93,6 +99,11 @@ final class CreateIndex {
             return made;
         }
         ddl.fill(changed, made, "CREATE INDEX");
+        if (statement.relation().inh()) {
+            PartitionParts.passDown(ddl, table, TableLockMode.SHARE);
+        } else {
+            new PartitionDdl(ddl).invalidateNewIndexes(table);
+        }
         return null;
     }
 
@@ -183,7 +194,7 @@ final class CreateIndex {
                         ddl.view());
     }
 
-    private Part part(
+    Part part(
             RelationDraft table,
             IndexMethod method,
             IndexElem element,

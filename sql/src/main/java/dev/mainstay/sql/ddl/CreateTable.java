@@ -44,11 +44,15 @@ final class CreateTable {
         }
         draft.options = StorageParameters.TABLE.read(statement.options());
         new OnCommitActions(ddl).remember(draft, statement.oncommit());
+        var child = new NewChild(ddl, statement, draft);
+        child.addColumns();
         var likes = new ArrayList<LikeClause>();
         for (var element : statement.tableElts()) {
             switch (element) {
                 case ColumnDef column -> {
-                    columns.add(draft, column);
+                    if (!child.addOptions(column)) {
+                        columns.add(draft, column);
+                    }
                     column.constraints().forEach(c -> classify(c, List.of(column.colname())));
                 }
                 case Constraint constraint -> classify(constraint, constraint.keys());
@@ -59,11 +63,16 @@ final class CreateTable {
                 }
             }
         }
+        child.addRules();
         for (var element : statement.tableElts()) {
             if (element instanceof ColumnDef column) {
                 columns.finish(draft, column);
             }
         }
+        if (statement.partspec() != null) {
+            new PartitionKeyDdl(ddl, draft).define(statement.partspec());
+        }
+        child.addParts(naming);
         new KeyConstraintDdl(ddl, naming).add(draft, keys);
         exclusions.forEach(exclusion -> new ExclusionDdl(ddl, naming).add(draft, exclusion));
         checks.forEach(check -> new CheckConstraintDdl(ddl, naming).add(draft, check));
@@ -73,15 +82,11 @@ final class CreateTable {
         ddl.put(draft.build());
         columns.sequences.forEach(ddl::put);
         likes.forEach(like -> like.addComments(draft));
+        child.finish();
     }
 
     private static void checkSupported(CreateStmt statement) {
-        if (statement.partbound() != null || statement.partspec() != null) {
-            throw SqlException.unsupported("partitioning");
-        }
-        if (!statement.inhRelations().isEmpty()) {
-            throw SqlException.unsupported("INHERITS");
-        }
+
         if (statement.ofTypename() != null) {
             throw SqlException.unsupported("CREATE TABLE … OF");
         }

@@ -56,6 +56,17 @@ final class DdlStatement {
         return editor.view();
     }
 
+    /// Returns a relation that exists, with the statement's changes so far.
+    Relation current(int oid) {
+        return Objects.requireNonNull(view().relation(oid));
+    }
+
+    /// Locks a table and stores it under a new version, for a change that other descriptors hold.
+    void renew(int table, int mode) {
+        lock(current(table), mode);
+        put(new RelationDraft(current(table)).build());
+    }
+
     void drop(CatalogObject object) {
         locks.beforeDrop(object);
         editor.drop(object);
@@ -64,6 +75,9 @@ final class DdlStatement {
     void put(CatalogObject object) {
         locks.beforePut(object);
         if (object instanceof Relation relation) {
+            if (relation.isPartitioned()) {
+                PartitionKeyDdl.checkParts(relation);
+            }
             beginStorage(relation);
         }
         var before = editor.current(object);
@@ -101,7 +115,9 @@ final class DdlStatement {
 
     /// Gives up a storage of a relation. Only a temporary relation keeps no history.
     void discard(Relation relation, int storage) {
-        rewrite().discard(rewriteContext(), storage, relation.session() == 0);
+        if (storage != 0) {
+            rewrite().discard(rewriteContext(), storage, relation.session() == 0);
+        }
     }
 
     TableRewrite rewrite() {
@@ -352,6 +368,9 @@ final class DdlStatement {
 
     /// Builds the entries of an index, and shows the progress under the name of the command.
     void fill(Relation table, Relation.Index index, String command) {
+        if (table.isPartitioned()) {
+            return;
+        }
         var progress = context.env().session().progress();
         progress.begin(
                 new Progress.Task(

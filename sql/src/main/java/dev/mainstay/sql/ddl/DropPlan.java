@@ -105,7 +105,13 @@ final class DropPlan {
 
     /// Refuses to drop an internal part of another object by itself.
     private void checkIsWhole(ObjectAddress target) {
-        var owner = owner(target);
+        var owner =
+                edges(target).stream()
+                        .filter(edge ->
+                                edge.type() == DependencyType.PARTITION_PRIMARY
+                                        && edge.dependent().equals(target))
+                        .findFirst()
+                        .orElseGet(() -> owner(target));
         if (owner != null && !targets.contains(owner.on())) {
             var whole = descriptions.of(owner.on());
             throw new SqlException(

@@ -3,6 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.ast.TableElement.ForeignKey;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Index;
@@ -15,7 +16,6 @@ import dev.mainstay.sql.kind.CastContext;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
-import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Oids;
@@ -91,6 +91,7 @@ final class ForeignKeyDdl {
                         setColumns);
         var added = draft.with(constraint.attributes()).build();
         table.constraints.add(added);
+        new ReferencedPartitions(ddl).addKeysBelow(table, added, naming);
         return added;
     }
 
@@ -106,7 +107,7 @@ final class ForeignKeyDdl {
         }
         var found = ddl.get(name);
         var parent = found.relation();
-        if (found.kind() != RelationKind.TABLE) {
+        if (!found.kind().isTable()) {
             throw notATable(found);
         }
         if (parent.oid() == table.oid) {
@@ -251,7 +252,11 @@ final class ForeignKeyDdl {
                 }
             }
         }
-        found.removeIf(key -> !key.constraint.isValidated());
+        found.removeIf(key ->
+                !key.constraint.isValidated()
+                        || InheritanceTree.isForReferencedPartition(
+                                key.child == table.oid() ? table : ddl.current(key.child),
+                                key.constraint));
         return found;
     }
 

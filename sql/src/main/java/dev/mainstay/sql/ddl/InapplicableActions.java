@@ -29,11 +29,8 @@ final class InapplicableActions {
                     throw SqlException.unsupported("CLUSTER ON");
                 }
             }
-            case AlterTableCmd.AddInherit _, AlterTableCmd.DropInherit _ ->
-                    throw SqlException.unsupported("INHERIT");
             case AlterTableCmd.OfType _ -> throw SqlException.unsupported("ALTER TABLE … OF");
-            case AlterTableCmd.AttachPartition _, AlterTableCmd.DetachPartition _ ->
-                    throw SqlException.unsupported("partitioning");
+
             case AlterTableCmd.GenericOptions _ -> throw SqlException.unsupported("OPTIONS");
             default -> throw new IllegalArgumentException(action.toString());
         }

@@ -76,6 +76,13 @@ final class IndexDraft {
                 List.copyOf(exclusionOperators));
     }
 
+    /// Returns the index for a partitioned table, which stores no entries.
+    static Index withoutStorage(Index index) {
+        var draft = new IndexDraft(index);
+        draft.storage = 0;
+        return draft.build();
+    }
+
     static Index named(Index index, String name) {
         var draft = new IndexDraft(index);
         draft.name = name;

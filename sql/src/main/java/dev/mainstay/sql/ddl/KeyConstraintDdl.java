@@ -47,7 +47,7 @@ final class KeyConstraintDdl {
         for (var key : wanted) {
             check(table, key);
             if (key.isPrimary()) {
-                if (!kept.isEmpty() && kept.getFirst().isPrimary()) {
+                if (hasPrimaryKey(table) || (!kept.isEmpty() && kept.getFirst().isPrimary())) {
                     throw twoPrimaryKeys(table, key.constraint);
                 }
                 kept.addFirst(key);

@@ -67,14 +67,10 @@ final class LikeClause {
             if (column.isDropped()) {
                 continue;
             }
-            if (table.column(column.name()) != null) {
-                throw new SqlException(
-                        SqlState.DUPLICATE_COLUMN,
-                        "column \"" + column.name() + "\" specified more than once");
-            }
-            int number = table.columns.size() + 1;
+            var inherited = new InheritedColumns(ddl, table);
+            int number = inherited.numberFor(column.name());
             columns.put(column.number(), number);
-            table.columns.add(copy(table, column, number, columnDdl));
+            inherited.putLocal(copy(table, column, number, columnDdl));
         }
     }
 
@@ -163,6 +159,14 @@ final class LikeClause {
     }
 
     private void check(RelationDraft table, Constraint check) {
+        if (new InheritedColumns(ddl, table)
+                        .mergeLocalCheck(
+                                check.name(),
+                                String.valueOf(check.expression()),
+                                check.isNoInherit())
+                != null) {
+            return;
+        }
         if (CheckConstraintDdl.names(table).contains(check.name())) {
             throw new SqlException(
                     SqlState.DUPLICATE_OBJECT,

@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Grants;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.PublicationMember;
@@ -114,7 +115,10 @@ final class ObjectRemoval {
 
     private void finish(RelationDraft draft) {
         var before = ddl.view().relation(draft.oid);
-        if (before != null && before.rowIndex() != null && draft.primary() == null) {
+        if (before != null
+                && before.rowIndex() != null
+                && !before.isPartitioned()
+                && draft.primary() == null) {
             // Rows are stored under the primary key, so dropping it rewrites the table.
             new TableRebuild(ddl).run(before, draft, Map.of());
         } else {
@@ -143,6 +147,12 @@ final class ObjectRemoval {
         var changing = List.copyOf(tables.values());
         var gone = Set.copyOf(nodes);
         var parents = new ArrayList<Relation>();
+        for (var relation : changing) {
+            var above = InheritanceTree.partitionedParent(ddl.view(), relation);
+            if (above != null && gone.contains(ObjectDependencies.relation(relation.oid(), 0))) {
+                tables.put(above.oid(), above);
+            }
+        }
         for (var node : nodes) {
             for (var relation : ddl.view().relationsMentioning(node.object())) {
                 if (rules(relation).anyMatch(node::equals)) {
@@ -271,6 +281,8 @@ final class ObjectRemoval {
             return;
         }
         changed.remove(oid);
+        // Concurrent DDL on the parent must notice that the partition is gone.
+        var _ = draft(InheritanceTree.partitionedParent(ddl.view(), relation));
         ddl.drop(relation);
         if (relation.storage() != 0 && relation.sequence() == null) {
             // An automatic ANALYZE may store statistics until this transaction commits.

@@ -1,5 +1,8 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.Inheritance;
+import dev.mainstay.sql.catalog.PartitionBound;
+import dev.mainstay.sql.catalog.PartitionKey;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Constraint;
@@ -11,9 +14,12 @@ import dev.mainstay.sql.catalog.ReplicaIdentity;
 import dev.mainstay.sql.catalog.RowSecurity;
 import dev.mainstay.sql.kind.RelationKind;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +47,15 @@ final class RelationDraft {
     Map<String, String> options = new LinkedHashMap<>();
     ReplicaIdentity replicaIdentity = ReplicaIdentity.DEFAULT;
     RowSecurity rowSecurity = RowSecurity.NONE;
+
+    /// The fields of [Inheritance].
+    final List<Integer> parents = new ArrayList<>();
+
+    @Nullable PartitionKey partitionKey;
+    @Nullable PartitionBound bound;
+    boolean isDetaching;
+    final Set<Integer> inheritedOnly = new HashSet<>();
+    final Map<Integer, Integer> parentParts = new HashMap<>();
     private final long version;
 
     /// Starts a new relation.
@@ -76,6 +91,13 @@ final class RelationDraft {
         replicaIdentity = relation.replicaIdentity();
         rowSecurity = relation.rowSecurity();
         version = relation.version();
+        var inheritance = relation.inheritance();
+        parents.addAll(inheritance.parents());
+        partitionKey = inheritance.key();
+        bound = inheritance.bound();
+        isDetaching = inheritance.isDetaching();
+        inheritedOnly.addAll(inheritance.inheritedOnly());
+        parentParts.putAll(inheritance.parentParts());
     }
 
     Relation build() {
@@ -86,7 +108,9 @@ final class RelationDraft {
                 kind,
                 owner,
                 List.copyOf(columns),
-                List.copyOf(indexes),
+                partitionKey == null
+                        ? List.copyOf(indexes)
+                        : indexes.stream().map(IndexDraft::withoutStorage).toList(),
                 List.copyOf(constraints),
                 storage,
                 definition,
@@ -101,7 +125,25 @@ final class RelationDraft {
                 List.copyOf(references),
                 List.copyOf(triggers),
                 replicaIdentity,
-                rowSecurity);
+                rowSecurity,
+                inheritance());
+    }
+
+    /// Leaves out what is known about parts that were dropped.
+    private Inheritance inheritance() {
+        if (!inheritedOnly.isEmpty() || !parentParts.isEmpty()) {
+            var parts = new HashSet<Integer>();
+            columns.stream()
+                    .filter(column -> !column.isDropped())
+                    .forEach(column -> parts.add(column.number()));
+            indexes.forEach(index -> parts.add(index.oid()));
+            constraints.forEach(constraint -> parts.add(constraint.oid()));
+            triggers.forEach(trigger -> parts.add(trigger.oid()));
+            inheritedOnly.retainAll(parts);
+            parentParts.keySet().retainAll(parts);
+        }
+        return new Inheritance(
+                parents, partitionKey, bound, isDetaching, inheritedOnly, parentParts);
     }
 
     @Nullable Column column(String wanted) {

@@ -10,7 +10,7 @@ final class RelationKinds {
 
     static boolean is(RelationKind kind, ObjectType type) {
         return switch (type) {
-            case TABLE -> kind == RelationKind.TABLE;
+            case TABLE -> kind.isTable();
             case VIEW -> kind == RelationKind.VIEW;
             case MATVIEW -> kind == RelationKind.MATERIALIZED_VIEW;
             case SEQUENCE -> kind == RelationKind.SEQUENCE;

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.ddl;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.ObjectStmt.AlterObjectSchemaStmt;
@@ -11,6 +13,7 @@ import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.error.SqlException;
@@ -161,7 +164,19 @@ final class RenameDdl {
             throw new SqlException(
                     SqlState.UNDEFINED_COLUMN, "column \"" + old + "\" does not exist");
         }
-        var name = statement.newname();
+        for (var child : inheritance(statement, relation).renamedWith(old, true)) {
+            ddl.permissions().checkOwner(new DdlStatement.Resolved(child, null));
+            ddl.lock(child, TableLockMode.ACCESS_EXCLUSIVE);
+            renameColumn(ddl.current(child.oid()), old, statement.newname());
+        }
+        renameColumn(ddl.current(relation.oid()), old, statement.newname());
+    }
+
+    private InheritanceRules inheritance(RenameStmt statement, Relation table) {
+        return new InheritanceRules(ddl.view(), table, !requireNonNull(statement.relation()).inh());
+    }
+
+    private void renameColumn(Relation relation, String old, String name) {
         if (relation.column(name) != null) {
             throw new SqlException(
                     SqlState.DUPLICATE_COLUMN,
@@ -170,7 +185,7 @@ final class RenameDdl {
         }
         ColumnDdl.checkNotSystem(name);
         var draft = new RelationDraft(relation);
-        draft.change(column, changed -> changed.withName(name));
+        draft.change(requireNonNull(relation.column(old)), changed -> changed.withName(name));
         replace(draft.build());
     }
 
@@ -200,6 +215,16 @@ final class RenameDdl {
             renameIndex(relation, index, name);
             return;
         }
+        if (InheritanceTree.isInheritable(constraint)) {
+            for (var child : inheritance(statement, relation).renamedWith(old, false)) {
+                ddl.permissions().checkOwner(new DdlStatement.Resolved(child, null));
+                renameConstraint(child, old, name);
+            }
+        }
+        renameConstraint(relation, old, name);
+    }
+
+    private void renameConstraint(Relation relation, String old, String name) {
         if (relation.constraint(name) != null) {
             throw new SqlException(
                     SqlState.DUPLICATE_OBJECT,
@@ -208,7 +233,7 @@ final class RenameDdl {
         }
         var draft = new RelationDraft(relation);
         draft.constraints.replaceAll(
-                known -> known.equals(constraint) ? ConstraintDraft.named(known, name) : known);
+                known -> known.name().equals(old) ? ConstraintDraft.named(known, name) : known);
         ddl.put(draft.build());
     }
 

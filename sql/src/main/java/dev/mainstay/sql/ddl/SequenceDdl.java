@@ -171,7 +171,7 @@ final class SequenceDdl {
             throw DdlErrors.noRelation((schema == null ? "" : schema + ".") + tableName);
         }
         var table = found.relation();
-        if (found.kind() != RelationKind.TABLE && found.kind() != RelationKind.VIEW) {
+        if (!found.kind().isTable() && found.kind() != RelationKind.VIEW) {
             throw new SqlException(
                     SqlState.WRONG_OBJECT_TYPE,
                     "sequence cannot be owned by relation \"" + table.name() + "\"");

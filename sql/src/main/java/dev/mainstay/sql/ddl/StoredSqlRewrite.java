@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
+import dev.mainstay.sql.catalog.PartitionKey;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
@@ -26,6 +27,7 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -228,6 +230,16 @@ final class StoredSqlRewrite {
             }
         }
         relation.indexes().forEach(index -> expressions.put(index.oid(), read(relation, index)));
+        var key = relation.inheritance().key();
+        if (key != null) {
+            expressions.put(
+                    relation.oid(),
+                    key.parts().stream()
+                            .map(Part::expression)
+                            .filter(Objects::nonNull)
+                            .map(text -> read(text, relation, DdlExpressionKind.INDEX))
+                            .toList());
+        }
         return new Texts(definition, expressions);
     }
 
@@ -287,6 +299,7 @@ final class StoredSqlRewrite {
                 && now.indexes().equals(before.indexes())
                 && now.constraints().equals(before.constraints())
                 && now.triggers().equals(before.triggers())
+                && now.inheritance().equals(before.inheritance())
                 && String.valueOf(now.definition()).equals(String.valueOf(before.definition()));
     }
 
@@ -320,6 +333,7 @@ final class StoredSqlRewrite {
                     : TriggerDdl.withCondition(
                             trigger, deparser.triggerCondition(condition.getFirst(), relation));
         });
+        writeKey(draft, known.expressions.getOrDefault(draft.oid, List.of()).iterator());
         draft.indexes.replaceAll(index -> {
             var written =
                     known.expressions.getOrDefault(index.oid(), List.of()).stream()
@@ -327,6 +341,26 @@ final class StoredSqlRewrite {
                             .toList();
             return written.isEmpty() ? index : withTexts(index, written);
         });
+    }
+
+    private void writeKey(RelationDraft draft, Iterator<Expr> expressions) {
+        var key = draft.partitionKey;
+        if (key != null) {
+            draft.partitionKey =
+                    new PartitionKey(
+                            key.strategy(),
+                            key.parts().stream()
+                                    .map(part ->
+                                            part.expression() == null
+                                                    ? part
+                                                    : part.withSource(
+                                                            0,
+                                                            deparser()
+                                                                    .expression(
+                                                                            expressions.next(),
+                                                                            draft.build())))
+                                    .toList());
+        }
     }
 
     private Deparser deparser() {

@@ -91,12 +91,13 @@ final class TriggerDdl {
                         new Reference(oid, BuiltInObjects.CLASS_RELATION, table.oid(), column)));
         draft.refer(oid, references);
         ddl.put(draft.build());
+        PartitionParts.passDown(ddl, table, TableLockMode.SHARE_ROW_EXCLUSIVE);
     }
 
     private static void checkSupported(CreateTrigStmt statement, DdlStatement.Resolved found) {
         if (found.kind() == RelationKind.VIEW) {
             checkOfView(statement, found.name());
-        } else if (found.kind() != RelationKind.TABLE) {
+        } else if (!found.kind().isTable()) {
             throw DdlErrors.wrongKind(found.name(), "a table");
         } else if (statement.timing() == TriggerTiming.INSTEAD_OF) {
             throw new SqlException(
@@ -108,10 +109,33 @@ final class TriggerDdl {
                     SqlState.FEATURE_NOT_SUPPORTED,
                     "TRUNCATE FOR EACH ROW triggers are not supported");
         }
+        checkRowTransitions(statement, found.relation());
         TransitionTables.check(statement);
         if (statement.isConstraint() && !statement.row()) {
             throw new SqlException(
                     SqlState.SYNTAX_ERROR, "constraint triggers must be FOR EACH ROW");
+        }
+    }
+
+    private static void checkRowTransitions(CreateTrigStmt statement, Relation table) {
+        if (!statement.row() || statement.transitions().isEmpty()) {
+            return;
+        }
+        if (table.isPartitioned()) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "\"" + table.name() + "\" is a partitioned table")
+                    .withDetail(
+                            "ROW triggers with transition tables are not supported on partitioned"
+                                    + " tables.");
+        }
+        if (!table.inheritance().parents().isEmpty()) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "ROW triggers with transition tables are not supported on "
+                            + (table.inheritance().isPartition()
+                                    ? "partitions"
+                                    : "inheritance children"));
         }
     }
 
@@ -154,6 +178,12 @@ final class TriggerDdl {
                     throw new SqlException(
                             SqlState.DUPLICATE_OBJECT,
                             "trigger \"%s\" for relation \"%s\" already exists"
+                                    .formatted(trigger.name(), draft.name));
+                }
+                if (draft.parentParts.containsKey(trigger.oid())) {
+                    throw new SqlException(
+                            SqlState.DUPLICATE_OBJECT,
+                            "trigger \"%s\" for relation \"%s\" is an internal or a child trigger"
                                     .formatted(trigger.name(), draft.name));
                 }
                 draft.triggers.remove(trigger);
@@ -262,6 +292,17 @@ final class TriggerDdl {
 
     void rename(Relation table, String old, String name) {
         var trigger = get(table, old);
+        if (table.inheritance().parentPart(trigger.oid()) != 0) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "cannot rename trigger \"%s\" on table \"%s\""
+                                    .formatted(old, table.name()))
+                    .withHint(
+                            "Rename the trigger on the partitioned table \"%s\" instead."
+                                    .formatted(
+                                            ddl.current(table.inheritance().parents().getFirst())
+                                                    .name()));
+        }
         if (table.triggers().stream().anyMatch(other -> other.name().equals(name))) {
             throw new SqlException(
                     SqlState.DUPLICATE_OBJECT,
@@ -273,6 +314,7 @@ final class TriggerDdl {
                 known -> known.equals(trigger) ? with(known, name, known.enabled()) : known);
         draft.triggers.sort(Comparator.comparing(Trigger::name));
         ddl.put(draft.build());
+        PartitionParts.passDown(ddl, table, TableLockMode.ACCESS_EXCLUSIVE);
     }
 
     private static Trigger with(Trigger trigger, String name, TriggerFiring enabled) {

@@ -3,23 +3,28 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableStmt.TruncateStmt;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// TRUNCATE: gives each table a new, empty storage number.
 final class Truncate {
 
     private final DdlStatement ddl;
     private final Map<Integer, Relation> tables = new LinkedHashMap<>();
+
+    /// The tables that are truncated only with their parents, and need no privilege of their own.
+    private final Set<Integer> children = new HashSet<>();
 
     Truncate(DdlStatement ddl) {
         this.ddl = ddl;
@@ -28,10 +33,25 @@ final class Truncate {
     void run(TruncateStmt statement) {
         for (var name : statement.relations()) {
             var found = ddl.get(name);
-            if (found.kind() != RelationKind.TABLE) {
+            if (!found.kind().isTable()) {
                 throw DdlErrors.wrongKind(found.name(), "a table");
             }
-            tables.put(found.relation().oid(), found.relation());
+            var table = found.relation();
+            if (table.isPartitioned() && !name.inh()) {
+                throw new SqlException(
+                                SqlState.WRONG_OBJECT_TYPE,
+                                "cannot truncate only a partitioned table")
+                        .withHint(
+                                "Do not specify the ONLY keyword, or use TRUNCATE ONLY on the"
+                                        + " partitions directly.");
+            }
+            tables.put(table.oid(), table);
+            children.remove(table.oid());
+            if (name.inh() && !statement.isEmpty()) {
+                InheritanceTree.withDescendants(ddl.view(), table).stream()
+                        .filter(child -> tables.putIfAbsent(child.oid(), child) == null)
+                        .forEach(child -> children.add(child.oid()));
+            }
         }
         if (statement.behavior() == DropBehavior.CASCADE) {
             addReferencing();
@@ -39,7 +59,9 @@ final class Truncate {
             checkReferences(statement);
         }
         for (var table : tables.values()) {
-            AccessControl.checkAny(ddl.view(), ddl.owner(), table, "D");
+            if (!children.contains(table.oid())) {
+                AccessControl.checkAny(ddl.view(), ddl.owner(), table, "D");
+            }
             ddl.lock(
                     table,
                     statement.isEmpty() ? TableLockMode.EXCLUSIVE : TableLockMode.ACCESS_EXCLUSIVE);
@@ -56,7 +78,9 @@ final class Truncate {
         // Rewrites use their storage numbers, which are positive.
         int number = -ddl.context.transaction().currentCommand();
         for (var table : tables.values()) {
-            new TableRebuild(ddl).truncate(table, cause, number);
+            if (!table.isPartitioned()) {
+                new TableRebuild(ddl).truncate(table, cause, number);
+            }
             if (statement.restartSeqs()) {
                 restart(table);
             }
@@ -77,12 +101,23 @@ final class Truncate {
         }
     }
 
+    /// Returns the tables that refer to a table, with their partitions, which have no key of their
+    /// own for a referenced partition.
+    private List<Relation> referencing(Relation table) {
+        return ddl.view().referencing(table.oid()).stream()
+                .flatMap(other ->
+                        other.isPartitioned()
+                                ? InheritanceTree.withAllDescendants(ddl.view(), other).stream()
+                                : Stream.of(other))
+                .toList();
+    }
+
     private void addReferencing() {
         var reached = List.copyOf(tables.values());
         while (!reached.isEmpty()) {
             var next = new LinkedHashMap<Integer, Relation>();
             for (var table : reached) {
-                for (var referencing : ddl.view().referencing(table.oid())) {
+                for (var referencing : referencing(table)) {
                     if (!tables.containsKey(referencing.oid())) {
                         ddl.notice("truncate cascades to table \"" + referencing.name() + "\"");
                         tables.put(referencing.oid(), referencing);
@@ -98,7 +133,7 @@ final class Truncate {
         var emptied = new HashSet<>(tables.keySet());
         statement.skipped().forEach(name -> emptied.add(ddl.get(name).relation().oid()));
         for (var table : tables.values()) {
-            for (var referencing : ddl.view().referencing(table.oid())) {
+            for (var referencing : referencing(table)) {
                 if (!emptied.contains(referencing.oid())) {
                     throw new SqlException(
                                     SqlState.FEATURE_NOT_SUPPORTED,

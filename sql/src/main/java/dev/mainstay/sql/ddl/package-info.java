@@ -37,6 +37,9 @@
 /// - Renames and stored SQL: [RenameDdl], [StoredSqlWriter], [StoredSqlRewrite],
 ///   [DomainTextRewrite], [RoutineTextRewrite], [PolicyTextRewrite], [QueryReferences],
 ///   [MissingValues], [CatalogRepair].
+/// - Partitions and inheritance: [NewChild], [ParentLinks], [InheritedColumns], [InheritanceRules],
+///   [RecursiveAlter], [PartitionKeyDdl], [PartitionBoundDdl], [PartitionDdl], [ConcurrentDetach],
+///   [PartitionParts], [ReferencedPartitions].
 @NullMarked
 package dev.mainstay.sql.ddl;
 

@@ -121,7 +121,7 @@ final class TransactionDecoder implements HistoryReader.Visitor, AutoCloseable {
         var moved = touched.isPut() ? RowMoves.rowOf(key.bytes()) : null;
         var range = touched.isPut() ? null : DeadRanges.loadedRangeStart(key);
         if (moved != null && moved[0] == Keyspace.TABLE && isWanted(view, moved)) {
-            keys.put(Space.MOVES, moved, 0, written(view, key));
+            keys.put(Space.MOVES, moved, 0, RowMoves.destination(written(view, key)));
         } else if (range != null && hasDdl) {
             loaded.add(ChangedKeys.storage(range));
         } else if (isOwnDefinition(key)) {

@@ -63,6 +63,13 @@ public final class Deparser {
         });
     }
 
+    /// Writes a constant without its type.
+    String literal(Expr.Const constant) {
+        var writer = new SqlWriter(names, formats, style);
+        LiteralText.write(writer, constant, LiteralText.Label.NEVER);
+        return writer.text();
+    }
+
     /// Deparses the WHEN condition of a trigger.
     public String triggerCondition(Expr expression, Relation table) {
         return guarded(() -> {

@@ -13,6 +13,8 @@
 ///
 /// **Names:** [DeparseLevel], [ColumnAliases], [ColumnOrder], [FieldNames], [CurrentNames],
 /// [ObjectNameText], [ObjectDescriptions].
+///
+/// **Partition bounds:** [PartitionText].
 @NullMarked
 package dev.mainstay.sql.deparse;
 

@@ -5,7 +5,10 @@ public enum DependencyType implements LetterCode {
     NORMAL('n'),
     AUTO('a'),
     INTERNAL('i'),
-    EXTENSION('e');
+    EXTENSION('e'),
+    /// A partition's index, key or trigger goes with that of the partitioned table, and only with
+    /// it.
+    PARTITION_PRIMARY('P');
 
     private final char letter;
 

@@ -17,6 +17,11 @@ public enum RelationKind implements LetterCode {
         this.letter = letter;
     }
 
+    /// Returns whether this is an ordinary or a partitioned table.
+    public boolean isTable() {
+        return this == TABLE || this == PARTITIONED_TABLE;
+    }
+
     public static RelationKind of(char letter) {
         return LetterCode.find(values(), letter);
     }

@@ -67,7 +67,10 @@ final class ColumnEstimates {
                     : level.expressionStatistics.get(inner(expression));
         }
         var relation = relation(column);
-        var known = relation == null ? null : level.planning.context.statistics(relation);
+        var known = level.childStatistics.get(column.entry());
+        if (known == null && relation != null) {
+            known = level.planning.context.statistics(relation);
+        }
         return known == null ? null : known.column(column.attribute());
     }
 
@@ -178,7 +181,8 @@ final class ColumnEstimates {
         if (relation == null) {
             return level.distinctValues.getOrDefault(column, DEFAULT_DISTINCT);
         }
-        double rows = rows(relation);
+        var children = level.childStatistics.get(column.entry());
+        double rows = children == null ? rows(relation) : Math.max(1, children.rows());
         var known = column(column);
         if (known != null && known.distinct() != 0) {
             return distinct(known, rows);

@@ -72,4 +72,38 @@ final class DistinctPlanner {
         var cost = costs.unique(input, columns.length, sorts.groups(keys, input));
         return step.with(new Plan.Unique(step.plan(), columns, equalities, cost));
     }
+
+    /// Removes the duplicates of a semi-join's side by grouping on the compared columns. The other
+    /// columns come from any row of the group.
+    static PlanDraft deduplicate(Path.Deduplicated path, PathBuilder builder) {
+        var input = builder.build(path.input());
+        var keys = new ArrayList<Expr>();
+        var equalities = new ArrayList<Integer>();
+        var places = new ArrayList<Integer>();
+        for (var clause : path.equalities()) {
+            boolean isFirst = TableSets.contains(path.tables(), clause.left);
+            var operator = ((Expr.OperatorCall) clause.expression).operator();
+            keys.add(clause.operand(isFirst ? 0 : 1));
+            equalities.add(OperatorFamilies.sameType(operator, isFirst));
+        }
+        for (var column : input.layout().columns()) {
+            if (!keys.contains(column)) {
+                keys.add(column);
+                equalities.add(0);
+            }
+        }
+        for (int i = 0; i < keys.size(); i++) {
+            places.add(i);
+        }
+        var plan =
+                new Plan.Aggregate(
+                        input.plan(),
+                        builder.resolver(input.layout(), null).all(keys),
+                        equalities,
+                        List.of(places),
+                        List.of(),
+                        false,
+                        path.cost());
+        return new PlanDraft(plan, new RowLayout(keys), List.of());
+    }
 }

@@ -46,7 +46,9 @@ final class FastPath {
             return null;
         }
         var table = entry.descriptor(context.catalog());
-        if (table == null || table.kind() != RelationKind.TABLE) {
+        if (table == null
+                || table.kind() != RelationKind.TABLE
+                || ChildPaths.isNeeded(entry, table, context.catalog())) {
             return null;
         }
         var primary = table.rowIndex();

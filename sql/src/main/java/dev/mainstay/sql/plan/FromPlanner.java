@@ -5,6 +5,7 @@ import dev.mainstay.sql.plan.tree.Recheck;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.query.TableUse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -216,7 +217,12 @@ final class FromPlanner {
                 if (recheck == null) {
                     table.outputs = table.columns.stream().filter(outputs::contains).toList();
                 }
-                finder.find(table, stored);
+                if (ChildPaths.isNeeded(source, stored, level.planning.context.catalog())) {
+                    new ChildPaths(table, source, finder, useful)
+                            .find(source.isOnly(), purpose(entry));
+                } else {
+                    finder.find(table, stored);
+                }
                 tables.add(new JoinRelation(table.bit, table.rows));
                 tables.getLast().paths.addAll(table.paths);
             } else {
@@ -238,5 +244,14 @@ final class FromPlanner {
             throw new IllegalStateException("no way to read the tables");
         }
         return steps;
+    }
+
+    private TableUse.Purpose purpose(int entry) {
+        if (!locked.contains(entry)) {
+            return TableUse.Purpose.READ;
+        }
+        return entry == level.scope.query.resultEntry
+                ? TableUse.Purpose.WRITE
+                : TableUse.Purpose.LOCK_ROWS;
     }
 }

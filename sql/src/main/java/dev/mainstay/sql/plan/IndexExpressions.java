@@ -40,13 +40,13 @@ record IndexExpressions(
                 predicate == null ? null : read(table, relation, predicate, Oids.BOOL));
     }
 
-    private static Expr column(BaseTable table, Relation relation, int attribute) {
+    static Expr column(BaseTable table, Relation relation, int attribute) {
         var column = relation.column(attribute);
         return new Expr.Var(table.entry, attribute, column.type(), column.typmod(), 0, 0);
     }
 
     /// Analyzes SQL from the descriptor and preprocesses it like the query's own expressions.
-    private static Expr read(BaseTable table, Relation relation, String text, int type) {
+    static Expr read(BaseTable table, Relation relation, String text, int type) {
         var context = table.level.planning.context;
         var planning = table.level.planning;
         return inlined(

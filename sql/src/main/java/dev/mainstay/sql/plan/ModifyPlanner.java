@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.kind.RelationKind;
@@ -249,6 +250,10 @@ final class ModifyPlanner {
         int attribute = column.attribute();
         if (attribute > 0) {
             return new Expr.Slot(input, attribute - 1, column.type(), column.typmod());
+        }
+        if (attribute == -6 && InheritanceTree.isParent(level.planning.context.catalog(), table)) {
+            // The executor puts the oid of the partition or child behind the row.
+            return new Expr.Slot(input, table.columns().size(), column.type(), -1);
         }
         if (attribute == -6) {
             return new Expr.Const(column.type(), -1, (long) table.oid(), 0);

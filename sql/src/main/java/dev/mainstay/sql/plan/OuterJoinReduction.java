@@ -211,7 +211,11 @@ final class OuterJoinReduction {
                 && column.attribute() > 0
                 && level.placeholder(column.entry()) == null
                 && level.member(column.entry()).entry() instanceof RangeEntry.Table table
-                && level.planning.relation(table).column(column.attribute()).isNotNull();
+                && level.planning.relation(table).column(column.attribute()).isNotNull()
+                // An inheritance child may drop NOT NULL, and a snapshot may be older than that of
+                // a partition.
+                && !ChildPaths.isNeeded(
+                        table, level.planning.relation(table), level.planning.context.catalog());
     }
 
     /// Returns whether one of the conditions compares this very column by a strict operator.

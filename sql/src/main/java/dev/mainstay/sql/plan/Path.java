@@ -1,6 +1,9 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.catalog.ColumnMap;
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.plan.tree.RuntimePruning;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import java.util.List;
@@ -78,6 +81,32 @@ sealed interface Path {
             return List.of();
         }
     }
+
+    /// Reads the partitions or inheritance children of a table.
+    ///
+    /// @param columns what each child produces
+    /// @param mergeKeys the keys by which the children's rows are merged, or none
+    /// @param pruning its values are still expressions of the query
+    record Children(
+            BaseTable table,
+            List<Expr> columns,
+            List<ChildPath> parts,
+            List<Expr.SortKey> mergeKeys,
+            @org.jspecify.annotations.Nullable RuntimePruning pruning,
+            List<Clause> applied,
+            long requiredOuter,
+            Plan.Cost cost,
+            List<Order> order)
+            implements Path {
+        @Override
+        public long tables() {
+            return table.bit;
+        }
+    }
+
+    /// The path of one child, which has the parent's column numbers, and the child's own
+    /// descriptor.
+    record ChildPath(Path path, Relation stored, ColumnMap numbers) {}
 
     /// A hash join, a merge join if it has `mergeKeys`, or else a nested loop. `on` decides which
     /// rows match; `filters` apply to the join's result.

@@ -25,6 +25,7 @@ final class PathBuilder {
     private final JoinGraph graph;
     private final QueryLevel level;
     private @Nullable Loop around;
+    private int childDepth;
 
     PathBuilder(JoinGraph graph) {
         this.graph = graph;
@@ -76,7 +77,7 @@ final class PathBuilder {
         throw new IllegalStateException("a column is not there: " + column);
     }
 
-    private SlotResolver resolver(RowLayout left, @Nullable RowLayout right) {
+    SlotResolver resolver(RowLayout left, @Nullable RowLayout right) {
         return new SlotResolver(left, right, column -> missing((Expr.Var) column, left, right));
     }
 
@@ -104,6 +105,7 @@ final class PathBuilder {
                 switch (path) {
                     case Path.Scan scan -> scan(scan);
                     case Path.IndexOr branches -> branches(branches);
+                    case Path.Children children -> new ChildPlans(this, children).build();
                     case Path.Join join when !join.mergeKeys().isEmpty() -> merge(join);
                     case Path.Join join -> join.isHash() ? hash(join) : loop(join);
                     case Path.Sorted sorted -> sort(sorted);
@@ -114,15 +116,25 @@ final class PathBuilder {
                                         ? new Plan.Memoize(input.plan(), kept.cost())
                                         : new Plan.Materialize(input.plan(), kept.cost()));
                     }
-                    case Path.Deduplicated once -> deduplicate(once);
+                    case Path.Deduplicated once -> DistinctPlanner.deduplicate(once, this);
                 };
-        return level.placeholders().isEmpty() ? step : computed(step, visible(path));
+        return level.placeholders().isEmpty() || childDepth > 0
+                ? step
+                : computed(step, visible(path));
+    }
+
+    /// Builds the path of a partition or inheritance child, whose parent computes the placeholders.
+    PlanDraft buildChild(Path path) {
+        childDepth++;
+        var step = build(path);
+        childDepth--;
+        return step;
     }
 
     /// Returns the tables whose columns the path's rows have.
     private long visible(Path path) {
         return switch (path) {
-            case Path.Scan _, Path.IndexOr _ -> path.tables();
+            case Path.Scan _, Path.IndexOr _, Path.Children _ -> path.tables();
             case Path.Materialized kept -> visible(kept.input());
             case Path.Deduplicated once -> visible(once.input());
             case Path.Sorted sorted -> visible(sorted.input());
@@ -160,7 +172,7 @@ final class PathBuilder {
     }
 
     /// Adds columns that hold the values of these expressions.
-    private PlanDraft with(PlanDraft step, List<Expr> columns, List<Expr> expressions) {
+    PlanDraft with(PlanDraft step, List<Expr> columns, List<Expr> expressions) {
         var resolver = resolver(step.layout(), null);
         var all = new ArrayList<>(resolver.all(step.layout().columns()));
         all.addAll(resolver.all(expressions));
@@ -349,7 +361,7 @@ final class PathBuilder {
         return false;
     }
 
-    private PlanDraft filtered(PlanDraft step, List<Clause> filters, Plan.Cost cost) {
+    PlanDraft filtered(PlanDraft step, List<Clause> filters, Plan.Cost cost) {
         var condition = condition(filters, resolver(step.layout(), null));
         return condition == null ? step : step.with(new Plan.Filter(step.plan(), condition, cost));
     }
@@ -460,39 +472,5 @@ final class PathBuilder {
                         path.cost());
         // The computed keys must go: above an outer join they would be NULL instead of their value.
         return ready.with(sort).project(input.layout().columns(), level.planning.costs);
-    }
-
-    /// Removes duplicates by grouping on the compared columns. The other columns come from any row
-    /// of the group.
-    private PlanDraft deduplicate(Path.Deduplicated path) {
-        var input = build(path.input());
-        var keys = new ArrayList<Expr>();
-        var equalities = new ArrayList<Integer>();
-        var places = new ArrayList<Integer>();
-        for (var clause : path.equalities()) {
-            boolean isFirst = TableSets.contains(path.tables(), clause.left);
-            var operator = ((Expr.OperatorCall) clause.expression).operator();
-            keys.add(clause.operand(isFirst ? 0 : 1));
-            equalities.add(OperatorFamilies.sameType(operator, isFirst));
-        }
-        for (var column : input.layout().columns()) {
-            if (!keys.contains(column)) {
-                keys.add(column);
-                equalities.add(0);
-            }
-        }
-        for (int i = 0; i < keys.size(); i++) {
-            places.add(i);
-        }
-        var plan =
-                new Plan.Aggregate(
-                        input.plan(),
-                        resolver(input.layout(), null).all(keys),
-                        equalities,
-                        List.of(places),
-                        List.of(),
-                        false,
-                        path.cost());
-        return new PlanDraft(plan, new RowLayout(keys), List.of());
     }
 }

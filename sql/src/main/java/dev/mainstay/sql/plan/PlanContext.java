@@ -3,6 +3,7 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.TableUse;
 import org.jspecify.annotations.Nullable;
 
 /// What the planner needs from the session: the catalog, statistics, settings and constant folding.
@@ -46,6 +47,9 @@ public interface PlanContext {
 
     /// Tells the session that the plan has guessed how common a value of a skewed column is.
     default void noteSkewedColumn() {}
+
+    /// Tells the session of a partition or inheritance child that it must lock for the plan.
+    default void noteChild(int relation, TableUse.Purpose purpose) {}
 
     /// Analyzes SQL from a table's descriptor: a check, a generated column, or an index's
     /// expression or predicate. In the result an [Expr.Var] of entry 1 is a column of the table.

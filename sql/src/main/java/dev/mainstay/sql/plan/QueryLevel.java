@@ -60,6 +60,9 @@ final class QueryLevel {
     /// The statistics of the expressions that the indexes of the level's tables have.
     final Map<Expr, Statistics.Column> expressionStatistics = new HashMap<>();
 
+    /// By entry, the statistics of a parent's children, or of the one child that is being planned.
+    final Map<Integer, Statistics.Table> childStatistics = new HashMap<>();
+
     /// Whether two runs with the same parameters may produce different rows.
     boolean isVolatile;
 

@@ -113,6 +113,9 @@ final class SortPlanner {
             case Plan.Project p ->
                     new Plan.Project(bounded(p.input(), top), p.expressions(), p.cost());
             case Plan.Append p -> new Plan.Append(bounded(p.inputs(), top), p.width(), p.cost());
+            case Plan.Children p ->
+                    new Plan.Children(
+                            bounded(p.inputs(), top), p.keys(), p.pruning(), p.width(), p.cost());
             case Plan.MergeAppend p ->
                     new Plan.MergeAppend(bounded(p.inputs(), top), p.keys(), p.width(), p.cost());
             default -> plan;

@@ -1,9 +1,11 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.KeyVersions;
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.type.Oids;
 import java.util.HashSet;
 import java.util.List;
@@ -16,7 +18,7 @@ final class Uniqueness {
 
     /// @param compared expressions that are each compared with one value
     static boolean isUnique(BaseTable table, List<Expr> compared) {
-        if (table.relation == null) {
+        if (table.relation == null || hasInheritors(table, table.relation)) {
             return false;
         }
         for (var index : table.relation.indexes()) {
@@ -96,5 +98,12 @@ final class Uniqueness {
                 : expression instanceof Expr.Var column
                         && column.entry() == table.entry
                         && column.attribute() == attribute;
+    }
+
+    /// The keys of an inheritance parent say nothing about the rows of its children.
+    private static boolean hasInheritors(BaseTable table, Relation relation) {
+        return !relation.isPartitioned()
+                && table.level.member(table.entry).entry() instanceof RangeEntry.Table source
+                && ChildPaths.isNeeded(source, relation, table.level.planning.context.catalog());
     }
 }

@@ -1,8 +1,10 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -90,5 +92,40 @@ final class UsefulOrders {
         var all = new ArrayList<>(wanted.orders());
         all.add(wanted.grouping());
         return orders.bySlots(all, columns);
+    }
+
+    /// Returns the beginnings of the wanted orders that a table's own columns decide, for sorting
+    /// and merging its children.
+    Set<List<Expr.SortKey>> ofChildren(List<Expr> columns) {
+        var all = new ArrayList<>(wanted.orders());
+        all.add(wanted.grouping());
+        var found = new LinkedHashSet<List<Expr.SortKey>>();
+        for (var order : all) {
+            var keys = new ArrayList<Expr.SortKey>();
+            for (var key : orders.significant(order)) {
+                if (key.operator() == 0 || !isComputedFrom(key.expression(), columns)) {
+                    break;
+                }
+                keys.add(key);
+            }
+            if (!keys.isEmpty()) {
+                found.add(keys);
+            }
+        }
+        return found;
+    }
+
+    private static boolean isComputedFrom(Expr key, List<Expr> columns) {
+        return !VolatilityCheck.isVolatile(key)
+                && !PlanDraft.hasSet(key)
+                && !ExprTree.contains(
+                        key,
+                        part ->
+                                part instanceof Expr.Var
+                                        ? !columns.contains(part)
+                                        : part instanceof Expr.AggregateCall
+                                                || part instanceof Expr.WindowCall
+                                                || part instanceof Expr.Grouping
+                                                || part instanceof Expr.SubPlan);
     }
 }

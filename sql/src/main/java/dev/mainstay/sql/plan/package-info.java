@@ -39,6 +39,8 @@
 ///   [RecheckPlanner].
 /// - Estimates: [Costs], [Selectivity], [ColumnEstimates], [SystemTableEstimates], [Statistics],
 ///   [CatalogStatistics], [SizedStatistics]; for ANALYZE [TableSample] and [ColumnSample].
+/// - Partitions and inheritance: [ChildPaths], [ChildPlans], [PartitionMatcher],
+///   [PartitionPruning].
 @NullMarked
 package dev.mainstay.sql.plan;
 

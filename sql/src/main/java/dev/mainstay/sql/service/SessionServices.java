@@ -10,6 +10,7 @@ public record SessionServices(
         NotificationChannels channels,
         ServerRows serverRows,
         CurrentTransaction current,
+        CommittedCatalog committedCatalog,
         AuditLog auditLog,
         BackendSignals signals,
         ReplicationSlots slots,

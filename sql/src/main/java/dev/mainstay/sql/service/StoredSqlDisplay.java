@@ -1,8 +1,10 @@
 package dev.mainstay.sql.service;
 
+import dev.mainstay.sql.catalog.PartitionBound;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,12 @@ public interface StoredSqlDisplay {
 
     /// Returns the collation that an expression over `relation` derives, or 0.
     int collation(String sql, Relation relation);
+
+    /// Formats one end of a range partition of `parent`.
+    String boundValues(Relation parent, List<PartitionBound.Datum> values);
+
+    /// Formats the condition that the rows of a partition meet, or returns null if there is none.
+    @Nullable String partitionConstraint(Relation partition);
 
     /// Formats the check of a domain.
     String check(UserType domain, UserType.Check check, boolean isPretty);

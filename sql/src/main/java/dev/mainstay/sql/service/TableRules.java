@@ -13,6 +13,9 @@ public interface TableRules {
 
     Plan.RowRules of(Relation table);
 
+    /// Returns a stored expression, such as that of a partition key, over a row of the table.
+    Expr overRow(Relation table, String sql);
+
     /// Applies the assignment cast to a column's type, as UPDATE does.
     Expr assigned(Expr value, Relation.Column column);
 

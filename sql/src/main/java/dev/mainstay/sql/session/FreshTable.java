@@ -27,6 +27,7 @@ final class FreshTable {
     Relation of(RangeVar name, Relation table, SelectStmt rows) {
         boolean isFree =
                 context.state.isSuperuser()
+                        && !table.isPartitioned()
                         && context.transaction().isolation() == Isolation.READ_COMMITTED
                         && table.triggers().stream()
                                 .noneMatch(on -> on.events().contains(TriggerEvent.TRUNCATE))

@@ -4,6 +4,7 @@ import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.ast.SessionStmt.LockStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -34,7 +35,11 @@ final class LockCommand {
         }
         context.beginStatement(true);
         for (var name : statement.relations()) {
-            lockBehind(lockNamed(name, statement), statement, new HashSet<>());
+            var relation = lockNamed(name, statement);
+            if (name.inh()) {
+                lockChildren(relation, statement);
+            }
+            lockBehind(relation, statement, new HashSet<>());
         }
         return RunningStatement.done("LOCK TABLE");
     }
@@ -62,7 +67,7 @@ final class LockCommand {
     }
 
     private static boolean isLockable(Relation relation) {
-        return relation.kind() == RelationKind.TABLE || relation.kind() == RelationKind.VIEW;
+        return relation.kind().isTable() || relation.kind() == RelationKind.VIEW;
     }
 
     private static String kinds(Relation relation) {
@@ -88,6 +93,7 @@ final class LockCommand {
                             : null;
             if (relation != null && isLockable(relation)) {
                 lock(relation, role, statement);
+                lockChildren(relation, statement);
                 lockBehind(relation, statement, seen);
             }
         }
@@ -100,6 +106,18 @@ final class LockCommand {
                         ? "r"
                         : mode == TableLockMode.ROW_EXCLUSIVE ? "awdD" : "wdD";
         AccessControl.checkAny(context.view(), role, relation, privileges);
+        take(relation, statement);
+    }
+
+    /// The privileges on a parent suffice for its partitions and inheritance children.
+    private void lockChildren(Relation parent, LockStmt statement) {
+        InheritanceTree.withDescendants(context.view(), parent).stream()
+                .skip(1)
+                .forEach(child -> take(child, statement));
+    }
+
+    private void take(Relation relation, LockStmt statement) {
+        int mode = statement.mode();
         if (context.block.isStandby() || context.asOf.isPast()) {
             // A session on a standby takes no table locks, and the past needs none.
             return;

@@ -96,6 +96,19 @@ final class MaintenanceCommands {
                     }
                 }
             }
+            for (int i = 0; i < found.size(); i++) {
+                // The partitions have their own constraints for that of their parent.
+                int parent = found.get(i);
+                for (var table : catalog.relationsMentioning(parent)) {
+                    table.inheritance()
+                            .parentParts()
+                            .forEach((own, above) -> {
+                                if (above == parent) {
+                                    found.add(own);
+                                }
+                            });
+                }
+            }
             if (!found.isEmpty()) {
                 return found;
             }

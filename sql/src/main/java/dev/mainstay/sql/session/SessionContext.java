@@ -13,6 +13,7 @@ import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.InternalCommits;
 import dev.mainstay.sql.txn.ReadProof;
+import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionSnapshots;
@@ -133,6 +134,7 @@ final class SessionContext {
                         listening,
                         new SessionViews(this),
                         this::transaction,
+                        () -> catalog.newest(node.transactions(), databaseOid, Recency.STRICT),
                         (function, detail) -> client.audit(new AuditedChange(function, detail)),
                         new SessionSignals(this),
                         slots,

@@ -12,7 +12,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Evaluators;
-import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.table.ReplicaWriter;
 import dev.mainstay.sql.table.StoredTables;
@@ -99,7 +98,7 @@ public final class TableApplier implements AutoCloseable {
 
     /// Throws 42809 unless changes can be applied to the relation.
     public static void checkKind(Relation relation, String schema) {
-        if (relation.kind() != RelationKind.TABLE || relation.oid() == BuiltInObjects.ETCD_KEYS) {
+        if (!relation.kind().isTable() || relation.oid() == BuiltInObjects.ETCD_KEYS) {
             throw new SqlException(
                     SqlState.WRONG_OBJECT_TYPE,
                     "cannot use relation \"%s.%s\" as logical replication target"

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
@@ -55,7 +56,7 @@ final class AttributeTable {
 
     private static void relation(SystemScan request, Relation relation) {
         RelationKind kind = relation.kind();
-        if (kind == RelationKind.TABLE
+        if (kind.isTable()
                 || kind == RelationKind.MATERIALIZED_VIEW
                 || kind == RelationKind.SEQUENCE) {
             for (int i = SYSTEM_NAMES.size() - 1; i >= 0; i--) {
@@ -145,8 +146,11 @@ final class AttributeTable {
                 .letter(column.identity().letter())
                 .letter(column.isGenerated() ? 's' : 0)
                 .flag(column.isDropped())
-                .flag(true)
-                .int4(0)
+                .flag(!relation.inheritance().inheritedOnly().contains(column.number()))
+                .int4(
+                        column.isDropped()
+                                ? 0
+                                : InheritanceTree.columnSources(catalog, relation, name))
                 .oid(column.collation())
                 .value(AclItems.array(Privileges.texts(grants, catalog)))
                 .textArray(RelationTables.options(settings))

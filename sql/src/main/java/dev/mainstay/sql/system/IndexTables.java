@@ -1,5 +1,6 @@
 package dev.mainstay.sql.system;
 
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.catalog.Relation.Index;
@@ -91,6 +92,8 @@ final class IndexTables {
 
     private static void constraint(SystemScan request, Relation relation, Constraint constraint) {
         var foreign = constraint.foreign();
+        int parent = relation.inheritance().parentPart(constraint.oid());
+        boolean isCheck = constraint.kind() == ConstraintKind.CHECK;
         var cells =
                 new SystemRowBuilder(26)
                         .oid(constraint.oid())
@@ -103,14 +106,26 @@ final class IndexTables {
                         .oid(relation.oid())
                         .oid(0)
                         .oid(constraint.index())
-                        .oid(0)
+                        .oid(parent)
                         .oid(foreign == null ? 0 : foreign.table())
                         .letter(foreign == null ? ' ' : foreign.onUpdate().letter())
                         .letter(foreign == null ? ' ' : foreign.onDelete().letter())
                         .letter(foreign == null ? ' ' : foreign.match().letter())
-                        .flag(true)
-                        .int4(0)
-                        .flag(constraint.kind() != ConstraintKind.CHECK || constraint.isNoInherit())
+                        .flag(
+                                parent == 0
+                                        && !relation.inheritance()
+                                                .inheritedOnly()
+                                                .contains(constraint.oid()))
+                        .int4(
+                                isCheck
+                                        ? InheritanceTree.checkSources(
+                                                request.catalog(), relation, constraint.name())
+                                        : parent == 0 ? 0 : 1)
+                        .flag(
+                                isCheck
+                                        ? constraint.isNoInherit()
+                                        : parent == 0
+                                                && !(foreign != null && relation.isPartitioned()))
                         .int2Array(constraint.columns());
         var index = foreign == null ? relation.index(constraint.index()) : null;
         if (index != null && index.isExclusion()) {

@@ -27,6 +27,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// Computes the dependencies between objects from their descriptors. `pg_depend` shows them, and
 /// DROP follows them.
@@ -281,6 +284,45 @@ public final class ObjectDependencies {
                     DependencyType.AUTO);
         }
         relation.references().forEach(reference -> add(relation, reference));
+        addParents(relation);
+    }
+
+    private void addParents(Relation table) {
+        var inheritance = table.inheritance();
+        inheritance
+                .parents()
+                .forEach(parent ->
+                        add(
+                                relation(table.oid(), 0),
+                                relation(parent, 0),
+                                inheritance.isPartition()
+                                        ? DependencyType.AUTO
+                                        : DependencyType.NORMAL));
+        var own =
+                inheritance.parentParts().isEmpty()
+                        ? Set.<Integer>of()
+                        : table.constraints().stream()
+                                .map(Constraint::oid)
+                                .collect(Collectors.toSet());
+        new TreeMap<>(inheritance.parentParts())
+                .forEach((part, parent) -> {
+                    int kind =
+                            table.index(part) != null
+                                    ? BuiltInObjects.CLASS_RELATION
+                                    : rule(table, part);
+                    // The key for a referenced partition is an internal part of the whole foreign
+                    // key.
+                    int whole = parent;
+                    while (own.contains(whole) && own.contains(inheritance.parentPart(whole))) {
+                        whole = inheritance.parentPart(whole);
+                    }
+                    add(
+                            new ObjectAddress(kind, part, 0),
+                            new ObjectAddress(kind, whole, 0),
+                            own.contains(whole)
+                                    ? DependencyType.INTERNAL
+                                    : DependencyType.PARTITION_PRIMARY);
+                });
     }
 
     private void add(Relation relation, Column column) {
@@ -363,6 +405,17 @@ public final class ObjectDependencies {
 
     private void add(Relation relation, Reference reference) {
         int dependent = reference.dependent();
+        if (dependent == relation.oid()) {
+            // The partition key. The table cannot lose one of its columns.
+            var used =
+                    new ObjectAddress(reference.catalog(), reference.object(), reference.column());
+            if (reference.object() == dependent) {
+                add(used, relation(dependent, 0), DependencyType.INTERNAL);
+            } else {
+                add(relation(dependent, 0), used, DependencyType.NORMAL);
+            }
+            return;
+        }
         var self =
                 dependent == 0
                         ? rule(relation)

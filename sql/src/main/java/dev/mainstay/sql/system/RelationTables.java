@@ -96,15 +96,15 @@ final class RelationTables {
                                 !relation.triggers().isEmpty()
                                         || hasForeignKeys(
                                                 relation, catalog.referencing(relation.oid())))
-                        .flag(false)
+                        .flag(!catalog.children(relation.oid()).isEmpty())
                         .flag(relation.rowSecurity().isEnabled())
                         .flag(relation.rowSecurity().isForced())
                         .flag(relation.isPopulated())
                         .letter(
-                                hasRows && !isSystem
+                                (hasRows || relation.isPartitioned()) && !isSystem
                                         ? relation.replicaIdentity().kind().letter()
                                         : 'n')
-                        .flag(false)
+                        .flag(relation.inheritance().isPartition())
                         .oid(0)
                         .oid(hasRows ? 3 : 0)
                         .oid(hasRows ? 1 : 0);
@@ -113,7 +113,9 @@ final class RelationTables {
         } else {
             cells.value(AclItems.array(Privileges.texts(grants, catalog)));
         }
-        request.add(cells.textArray(options(relation.options())).nulls(1));
+        request.add(
+                cells.textArray(options(relation.options()))
+                        .text(InheritanceTables.bound(relation)));
     }
 
     private static void index(SystemScan request, Relation relation, Index index) {
@@ -137,17 +139,26 @@ final class RelationTables {
                         .flag(false)
                         .flag(false)
                         .letter(persistence(relation).letter())
-                        .letter('i')
+                        .letter(relation.isPartitioned() ? 'I' : 'i')
                         .int2(index.parts().size() + index.included().size())
                         .int2(0)
                         .flag(false)
                         .flag(false)
-                        .flag(false)
+                        .flag(
+                                relation.isPartitioned()
+                                        && request
+                                                .catalog()
+                                                .relationsMentioning(index.oid())
+                                                .stream()
+                                                .anyMatch(other ->
+                                                        other.inheritance()
+                                                                .parentParts()
+                                                                .containsValue(index.oid())))
                         .flag(false)
                         .flag(false)
                         .flag(true)
                         .letter('n')
-                        .flag(false)
+                        .flag(relation.inheritance().parentPart(index.oid()) != 0)
                         .oid(0)
                         .oid(0)
                         .oid(0)

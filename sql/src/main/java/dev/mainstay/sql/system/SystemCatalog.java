@@ -61,6 +61,8 @@ public final class SystemCatalog implements SystemTables {
         addCached(tables, "pg_constraint", IndexTables::constraints);
         addCached(tables, "pg_trigger", TriggerRows::read);
         addCached(tables, "pg_policy", PolicyRows::read);
+        addCached(tables, "pg_inherits", InheritanceTables::links);
+        tables.put("pg_partitioned_table", InheritanceTables::keys);
         addCached(tables, "pg_type", TypeTables::types);
         addCached(tables, "pg_enum", TypeTables::labels);
         addCached(tables, "pg_namespace", ObjectTables::namespaces);

@@ -33,7 +33,7 @@ final class TriggerRows {
                 new SystemRowBuilder(19)
                         .oid(trigger.oid())
                         .oid(relation.oid())
-                        .oid(0)
+                        .oid(relation.inheritance().parentPart(trigger.oid()))
                         .text(trigger.name())
                         .oid(trigger.function())
                         .int2(type(trigger))

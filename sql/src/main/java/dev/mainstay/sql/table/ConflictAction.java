@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
@@ -11,6 +12,9 @@ import dev.mainstay.sql.query.SecurityBarriers;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the ON CONFLICT clause of an INSERT: finds the row that has the new row's key, and updates
@@ -18,11 +22,16 @@ import org.jspecify.annotations.Nullable;
 final class ConflictAction {
 
     private final Plan.Conflict plan;
-    private final TableWriter writer;
+    private final Execution execution;
     private final Transaction transaction;
 
-    /// As in PostgreSQL, the columns of SET choose the lock, whether or not their values change.
-    private final @Nullable RowLockMode lock;
+    private final Map<ResultTable, Arbiters> arbiters = new HashMap<>(2);
+
+    /// The indexes and the lock for one table or partition.
+    ///
+    /// @param lock as in PostgreSQL, the columns of SET choose it, whether or not their values
+    ///   change
+    private record Arbiters(List<Integer> indexes, @Nullable RowLockMode lock) {}
 
     private final Evaluator[] values;
     private final @Nullable Evaluator condition;
@@ -31,15 +40,11 @@ final class ConflictAction {
     /// existing row comes first.
     private final boolean isConditionLeakproof;
 
-    ConflictAction(Plan.Conflict plan, TableWriter writer, Execution execution) {
+    ConflictAction(Plan.Conflict plan, Execution execution) {
         this.plan = plan;
-        this.writer = writer;
+        this.execution = execution;
         transaction = execution.transaction();
-        var strength =
-                writer.layout().hasKeyAmong(plan.updated())
-                        ? RowLockMode.REMOVAL
-                        : RowLockMode.REWRITE;
-        lock = plan.isUpdate() ? strength : null;
+
         values = LargeValues.compile(plan.values(), execution);
         isConditionLeakproof =
                 plan.condition() == null || SecurityBarriers.isSafeBeforeBarrier(plan.condition());
@@ -47,10 +52,34 @@ final class ConflictAction {
                 plan.condition() == null ? null : LargeValues.compile(plan.condition(), execution);
     }
 
+    private Arbiters arbiters(ResultTable table) {
+        return arbiters.computeIfAbsent(
+                table,
+                _ -> {
+                    var layout = table.writer.layout();
+                    var strength =
+                            layout.hasKeyAmong(table.columns.inChild(plan.updated()))
+                                    ? RowLockMode.REMOVAL
+                                    : RowLockMode.REWRITE;
+                    var indexes =
+                            plan.indexes().stream()
+                                    .map(index ->
+                                            layout.table().index(index) != null
+                                                    ? index
+                                                    : InheritanceTree.ownPart(
+                                                            execution.catalog(),
+                                                            layout.table(),
+                                                            index))
+                                    .toList();
+                    return new Arbiters(indexes, plan.isUpdate() ? strength : null);
+                });
+    }
+
     /// Returns the key of the row that conflicts with `proposed`, or null. For DO UPDATE, locks
     /// that row.
-    byte @Nullable [] findConflict(@Nullable Object[] proposed) {
-        var clash = writer.findConflict(proposed, plan.indexes(), lock);
+    byte @Nullable [] findConflict(ResultTable table, @Nullable Object[] proposed) {
+        var own = arbiters(table);
+        var clash = table.writer.findConflict(proposed, own.indexes, own.lock);
         if (clash != null && !plan.isUpdate()) {
             checkVisible(clash);
         }
@@ -58,12 +87,12 @@ final class ConflictAction {
     }
 
     /// Weakens the lock of a row that was not updated to that of a locking clause.
-    void downgradeLock(byte[] key) {
+    void downgradeLock(ResultTable table, byte[] key) {
         transaction
                 .writerLocks()
                 .unlockForWriting(
                         key,
-                        lock == RowLockMode.REMOVAL
+                        arbiters(table).lock == RowLockMode.REMOVAL
                                 ? RowLockMode.UPDATE
                                 : RowLockMode.NO_KEY_UPDATE);
     }
@@ -89,7 +118,8 @@ final class ConflictAction {
     /// Runs DO UPDATE. Returns the updated row, or null if nothing was written.
     ///
     /// @param key the key of the conflicting row
-    @Nullable Object @Nullable [] resolve(byte[] key, @Nullable Object[] proposed) {
+    @Nullable Object @Nullable [] resolve(
+            ResultTable table, byte[] key, @Nullable Object[] proposed) {
         if (!plan.isUpdate()) {
             return null;
         }
@@ -111,25 +141,24 @@ final class ConflictAction {
         }
         transaction.readSet().expectRevision(key, row.revision());
         @Nullable Object[] before =
-                writer.layout().decode(key, row.value(), row.offset(), transaction);
+                table.writer.layout().decode(key, row.value(), row.offset(), transaction);
+        @Nullable Object[] existing = table.ofRoot(before);
+        @Nullable Object[] excluded = table.ofRoot(proposed);
         if (!isConditionLeakproof) {
-            writer.check(CheckKind.CONFLICTING_ROW, before);
+            table.check(CheckKind.CONFLICTING_ROW, before);
         }
-        if (condition != null && !condition.isTrue(before, proposed)) {
+        if (condition != null && !condition.isTrue(existing, excluded)) {
             return null;
         }
         if (isConditionLeakproof) {
-            writer.check(CheckKind.CONFLICTING_ROW, before);
+            table.check(CheckKind.CONFLICTING_ROW, before);
         }
         @Nullable Object[] now = before.clone();
         for (int i = 0; i < values.length; i++) {
-            now[plan.updated()[i] - 1] = values[i].value(before, proposed);
+            now[table.columns.inChild(plan.updated()[i]) - 1] = values[i].value(existing, excluded);
         }
-        if (!writer.fireBeforeRow(TriggerEvent.UPDATE, key, before, now)) {
-            return null;
-        }
-        writer.complete(CheckKind.UPDATED_ROW, now);
-        writer.update(key, before, now);
-        return now;
+        return table.writer.fireBeforeRow(TriggerEvent.UPDATE, key, before, now)
+                ? table.update(key, before, now)
+                : null;
     }
 }

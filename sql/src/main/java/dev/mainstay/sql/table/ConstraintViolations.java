@@ -1,11 +1,14 @@
 package dev.mainstay.sql.table;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.type.PgType;
@@ -79,6 +82,62 @@ final class ConstraintViolations {
                 SqlState.INSUFFICIENT_PRIVILEGE, violation + " for table \"" + table.name() + "\"");
     }
 
+    SqlException partition(@Nullable Object[] row) {
+        return new SqlException(
+                        SqlState.CHECK_VIOLATION,
+                        "new row for relation \"%s\" violates partition constraint"
+                                .formatted(table.name()))
+                .withDetail(failingRow(row))
+                .about(schema(), table.name(), null, null, null);
+    }
+
+    /// Returns the error for a routed row that a BEFORE trigger has put outside its partition.
+    SqlException movedByTrigger(@Nullable Object[] row) {
+        var inherited =
+                table.triggers().stream()
+                        .filter(trigger ->
+                                trigger.isBefore()
+                                        && trigger.events().contains(TriggerEvent.INSERT)
+                                        && table.inheritance().parentPart(trigger.oid()) != 0)
+                        .findFirst();
+        return inherited.isEmpty()
+                ? partition(row)
+                : new SqlException(
+                                SqlState.FEATURE_NOT_SUPPORTED,
+                                "moving row to another partition during a BEFORE FOR EACH ROW"
+                                        + " trigger is not supported")
+                        .withDetail(
+                                "Before executing trigger \"%s\", the row was to be in partition \"%s.%s\"."
+                                        .formatted(inherited.get().name(), schema(), table.name()));
+    }
+
+    /// @param partitioned this table or a descendant, which has no partition for the key
+    SqlException noPartition(Relation partitioned, @Nullable Object[] key) {
+        var parts = requireNonNull(partitioned.inheritance().key()).parts();
+        var shown =
+                parts.stream()
+                        .map(part ->
+                                part.column() == 0
+                                        ? 0
+                                        : requireNonNull(
+                                                        table.column(
+                                                                partitioned
+                                                                        .column(part.column())
+                                                                        .name()))
+                                                .number())
+                        .toList();
+        return new SqlException(
+                        SqlState.CHECK_VIOLATION,
+                        "no partition of relation \"%s\" found for row"
+                                .formatted(partitioned.name()))
+                .withDetail(
+                        mayShow(shown)
+                                ? "Partition key of the failing row contains %s."
+                                        .formatted(key(partitioned, parts, key, " = "))
+                                : null)
+                .about(schema(), partitioned.name(), null, null, null);
+    }
+
     SqlException duplicate(Relation.Index index, @Nullable Object[] values) {
         return new SqlException(
                         SqlState.UNIQUE_VIOLATION,
@@ -138,17 +197,23 @@ final class ConstraintViolations {
 
     /// Formats an index key as `(a, b)=(1, 2)`.
     private String key(Relation.Index index, @Nullable Object[] values) {
+        return key(table, index.parts(), values, "=");
+    }
+
+    private String key(
+            Relation owner, List<Relation.Part> parts, @Nullable Object[] values, String equals) {
         var names = new ArrayList<String>();
         var types = new ArrayList<PgType>();
-        for (var part : index.parts()) {
+        for (var part : parts) {
             var expression = part.expression();
             names.add(
                     expression == null
-                            ? table.column(part.column()).name()
-                            : execution.env().engine().storedSql().key(expression, table, true));
+                            ? owner.column(part.column()).name()
+                            : execution.env().engine().storedSql().key(expression, owner, true));
             types.add(execution.type(part.type()));
         }
-        return "(%s)=(%s)".formatted(String.join(", ", names), texts(types, values, false));
+        return "(%s)%s(%s)"
+                .formatted(String.join(", ", names), equals, texts(types, values, false));
     }
 
     /// Returns whether the current role may read these columns. An error must not reveal others.

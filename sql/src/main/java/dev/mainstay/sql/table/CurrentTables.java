@@ -1,16 +1,22 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.CatalogCodec;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -125,12 +131,7 @@ final class CurrentTables {
     /// Checks that the statement may write with the descriptor that [#find] returned. The table
     /// must be locked for writing.
     void checkWritable(Relation table) {
-        // A function within the statement may have written the table first, with a newer
-        // descriptor.
-        var key = execution.transaction().descriptorKey(table.oid());
-        var newest = execution.transaction().getNewest(key);
-        if (newest == null
-                || (newest.revision() != 0 && !newest.isSame(execution.transaction().get(key)))) {
+        if (!isCurrent(table)) {
             throw changed(table);
         }
         for (var trigger : table.triggers()) {
@@ -141,6 +142,80 @@ final class CurrentTables {
                                 .formatted(trigger.name()));
             }
         }
+    }
+
+    /// A function within the statement may have written the table first, with a newer descriptor.
+    /// So the table's lock alone proves nothing.
+    private boolean isCurrent(Relation table) {
+        var key = execution.transaction().descriptorKey(table.oid());
+        var newest = execution.transaction().getNewest(key);
+        return newest != null
+                && (newest.revision() == 0 || newest.isSame(execution.transaction().get(key)));
+    }
+
+    /// Locks a partition or inheritance child whose rows the statement has read and will change.
+    /// Throws 40001 if DDL has changed the table.
+    Relation lockForWriting(Relation child) {
+        if (!execution.transaction().tables().lockForWriting(child.oid())) {
+            throw changed(child);
+        }
+        var now = find(child.oid());
+        if (now == null || now.storage() != child.storage()) {
+            throw changed(child);
+        }
+        // With a fixed snapshot the lock may have accepted a newer descriptor, which the catalog
+        // has too.
+        if (execution.transaction().isolation() == Isolation.READ_COMMITTED) {
+            checkWritable(now);
+        }
+        return now;
+    }
+
+    /// Locks a partition that gets a new row, and returns its newest descriptor. A new row does not
+    /// depend on the snapshot, so DDL that the statement has waited for is no obstacle if it leaves
+    /// the columns, the rules and the place of the partition alone, as an index build or TRUNCATE
+    /// does.
+    Relation lockForInserting(Relation leaf) {
+        var transaction = execution.transaction();
+        for (var table : InheritanceTree.withAncestors(execution.catalog(), leaf).reversed()) {
+            if (table.oid() == leaf.oid() || isBelowWrittenTable(table)) {
+                transaction.tables().lock(table.oid(), TableLockMode.ROW_EXCLUSIVE, LockWait.BLOCK);
+            }
+        }
+        if (isCurrent(leaf)) {
+            return lockForWriting(leaf);
+        }
+        var newest = newest(leaf.oid());
+        if (newest == null
+                || !takesSameRows(leaf, newest.table)
+                || (transaction.isolation() != Isolation.READ_COMMITTED
+                        && newest.table.storage() != leaf.storage())) {
+            throw changed(leaf);
+        }
+        return newest.table;
+    }
+
+    private boolean isBelowWrittenTable(Relation table) {
+        var parent = InheritanceTree.partitionedParent(execution.catalog(), table);
+        return parent != null && execution.transaction().tables().isLockedForWriting(parent.oid());
+    }
+
+    private static boolean takesSameRows(Relation seen, Relation now) {
+        return seen.columns().equals(now.columns())
+                && seen.triggers().equals(now.triggers())
+                && seen.constraints().equals(now.constraints())
+                && seen.inheritance().parents().equals(now.inheritance().parents())
+                && Objects.equals(seen.inheritance().bound(), now.inheritance().bound())
+                && now.references().stream()
+                        .allMatch(used ->
+                                used.object() == now.oid() || seen.references().contains(used));
+    }
+
+    /// Returns a catalog with the bounds that hold for a descriptor from [#lockForInserting].
+    CatalogView catalogOf(Relation leaf) {
+        return leaf.equals(execution.catalog().relation(leaf.oid()))
+                ? execution.catalog()
+                : execution.env().session().committedCatalog().newest();
     }
 
     static SqlException changed(Relation table) {

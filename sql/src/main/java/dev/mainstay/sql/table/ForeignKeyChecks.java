@@ -1,5 +1,8 @@
 package dev.mainstay.sql.table;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
@@ -33,10 +36,10 @@ import org.jspecify.annotations.Nullable;
 final class ForeignKeyChecks {
 
     private final Execution execution;
-    private final TableLayouts layouts;
+    final TableLayouts layouts;
     private final RowNumbers numbers;
     private final Map<Integer, TableForeignKeys> foreignKeys = new HashMap<>();
-    private final Map<Integer, TableWriter> writers = new HashMap<>();
+    private final Map<Integer, ResultTable> writers = new HashMap<>();
     private final EventQueue queuedChecks;
     final KeyConversion conversion;
     private final Map<Integer, TableTriggers.StatementState> triggerStates = new HashMap<>();
@@ -44,7 +47,8 @@ final class ForeignKeyChecks {
     private final EventQueue triggers;
     private final ParentCheck parents;
     private final ReferentialActions children;
-    private final CurrentTables currentTables;
+    final CurrentTables currentTables;
+    final PartitionedKeys partitioned;
     private boolean isWriting;
 
     /// A table's own foreign keys, and the foreign keys that refer to the table.
@@ -63,6 +67,7 @@ final class ForeignKeyChecks {
         parents = new ParentCheck(execution, this, true);
         children = new ReferentialActions(execution, this);
         currentTables = new CurrentTables(execution);
+        partitioned = new PartitionedKeys(execution, this);
     }
 
     TableLayout layout(Relation table) {
@@ -71,15 +76,28 @@ final class ForeignKeyChecks {
 
     /// Returns the writer for a table that a referential action changes. DDL on that table is
     /// refused until all queued checks have run.
-    TableWriter writer(Relation table) {
+    ResultTable writer(Relation table) {
         return writers.computeIfAbsent(table.oid(), _ -> newWriter(table));
     }
 
-    private TableWriter newWriter(Relation table) {
+    private ResultTable newWriter(Relation table) {
         beginWriting(children, table);
         currentTables.checkWritable(table);
         var rules = execution.env().engine().tableRules().of(table);
-        return new TableWriter(layout(table), rules, execution, numbers, this);
+        return new ResultTable(
+                new TableWriter(layout(table), rules, execution, numbers, this),
+                null,
+                this,
+                execution);
+    }
+
+    /// Returns the writer for a partition or inheritance child that is locked already.
+    ///
+    /// @param isForAction whether a referential action changes the table
+    TableWriter childWriter(Relation table, boolean isForAction) {
+        execution.transaction().tables().beginWriting(isForAction ? children : this, table.oid());
+        return new TableWriter(
+                layout(table), ChildTables.rules(table, execution), execution, numbers, this);
     }
 
     /// Locks a table that is about to be written. Throws 40001 if concurrent DDL has changed it.
@@ -104,7 +122,7 @@ final class ForeignKeyChecks {
 
     /// Locks a table in which parents or children will be looked up. Throws 40001 if concurrent DDL
     /// has changed it.
-    private void lockForLookup(int table) {
+    void lockForLookup(int table) {
         if (!lockForLookup(execution.transaction(), table)) {
             throw CurrentTables.changed(
                     Objects.requireNonNull(execution.catalog().relation(table)));
@@ -129,13 +147,17 @@ final class ForeignKeyChecks {
     private TableForeignKeys find(Relation table) {
         var own =
                 table.constraints().stream()
-                        .filter(c -> c.kind() == ConstraintKind.FOREIGN_KEY)
+                        .filter(c ->
+                                c.kind() == ConstraintKind.FOREIGN_KEY
+                                        && !InheritanceTree.isForReferencedPartition(table, c))
                         .toList();
         var references = new ArrayList<Reference>();
         for (var child : execution.catalog().referencing(table.oid())) {
             for (var constraint : child.constraints()) {
                 var foreign = constraint.foreign();
-                if (foreign != null && foreign.table() == table.oid()) {
+                if (foreign != null
+                        && foreign.table() == table.oid()
+                        && !PartitionedKeys.isInherited(child, constraint)) {
                     references.add(new Reference(child, constraint));
                 }
             }
@@ -197,9 +219,20 @@ final class ForeignKeyChecks {
         }
     }
 
-    void deleted(TableLayout layout, @Nullable Object[] row) {
+    /// @param moved the row's new values if an UPDATE moves it to another partition, else null
+    void deleted(TableLayout layout, @Nullable Object[] row, @Nullable Object @Nullable [] moved) {
         for (var reference : foreignKeys(layout.table()).references) {
-            queueForRemovedKey(layout, reference, values(foreign(reference).columns(), row), null);
+            var columns = foreign(reference).columns();
+            // The row leaves a table that is referred to directly, and stays in a partitioned one.
+            boolean isUpdate =
+                    moved != null
+                            && InheritanceTree.isForReferencedPartition(
+                                    reference.child, reference.constraint);
+            queueForRemovedKey(
+                    layout,
+                    reference,
+                    values(columns, row),
+                    isUpdate ? values(columns, requireNonNull(moved)) : null);
         }
     }
 

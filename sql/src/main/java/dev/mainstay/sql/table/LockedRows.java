@@ -23,10 +23,9 @@ final class LockedRows implements Rows {
     LockedRows(Plan.LockRows plan, TableLayouts layouts, Execution execution) {
         input = execution.open(plan.input());
         for (var lock : plan.locks()) {
-            var layout = layouts.of(lock.table(), execution::type);
             locks.add(
                     new RowLock(
-                            layout, lock.keyColumn(), lock.waitPolicy(), execution.transaction()));
+                            lock.table(), layouts, lock.keyColumn(), lock.waitPolicy(), execution));
             strengths.add(strength(lock.strength()));
         }
         tables = plan.recheck().tables();

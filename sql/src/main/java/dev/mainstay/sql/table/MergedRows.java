@@ -28,7 +28,7 @@ final class MergedRows implements Rows {
     private final Execution execution;
     private final Transaction transaction;
     private final Rows input;
-    private final TableWriter writer;
+    private final ResultTable root;
     private final ForeignKeyChecks foreignKeys;
     private final RowLock lock;
     private final RecheckRun recheck;
@@ -39,17 +39,20 @@ final class MergedRows implements Rows {
     private record Step(Plan.MergeStep plan, @Nullable Evaluator condition, Evaluator[] values) {}
 
     MergedRows(
-            Plan.Modify plan,
-            ForeignKeyChecks foreignKeys,
-            TableWriter writer,
-            Execution execution) {
+            Plan.Modify plan, ForeignKeyChecks foreignKeys, ResultTable root, Execution execution) {
         this.plan = plan;
         this.execution = execution;
         this.foreignKeys = foreignKeys;
-        this.writer = writer;
+        this.root = root;
         transaction = execution.transaction();
         input = execution.open(plan.input());
-        lock = new RowLock(writer.layout(), plan.keyColumn(), LockWaitPolicy.BLOCK, transaction);
+        lock =
+                new RowLock(
+                        plan.table(),
+                        foreignKeys.layouts,
+                        plan.keyColumn(),
+                        LockWaitPolicy.BLOCK,
+                        execution);
         recheck = new RecheckRun(Objects.requireNonNull(plan.recheck()), List.of(lock), execution);
         for (var step : plan.steps()) {
             var condition = step.condition();
@@ -73,16 +76,16 @@ final class MergedRows implements Rows {
     private @Nullable Object @Nullable [] writeNext() {
         if (!hasBegun) {
             hasBegun = true;
-            if (writer.triggers != null) {
-                writer.triggers.begin(plan);
+            if (root.writer.triggers != null) {
+                root.writer.triggers.begin(plan);
             }
         }
         while (!isDone) {
             @Nullable Object @Nullable [] read = input.next();
             if (read == null) {
                 isDone = true;
-                if (writer.triggers != null) {
-                    writer.triggers.end(plan);
+                if (root.writer.triggers != null) {
+                    root.writer.triggers.end(plan);
                 }
                 execution.whenWritten(foreignKeys::runQueued);
                 return null;
@@ -102,6 +105,8 @@ final class MergedRows implements Rows {
         if (step == null || !isMatched) {
             return step != null && write(step, read);
         }
+        // The table's lock comes before the row's.
+        root.holding((byte[]) Objects.requireNonNull(read[plan.keyColumn()]));
         boolean isDelete = step.plan.command() == Query.Command.DELETE;
         boolean isWritten =
                 switch (lock.lockAndRecord(
@@ -143,42 +148,44 @@ final class MergedRows implements Rows {
         switch (step.plan.command()) {
             case INSERT -> {
                 @Nullable Object[] added = new @Nullable Object[plan.table().columns().size()];
-                fill(step, row, added);
-                if (!writer.fireBeforeRow(TriggerEvent.INSERT, null, added)) {
+                fill(step, row, root, added);
+                var table = root.route(added);
+                @Nullable Object[] own = table.columns.toChild(added);
+                if (!table.prepareInsert(CheckKind.INSERTED_ROW, own)) {
                     return false;
                 }
-                writer.complete(CheckKind.INSERTED_ROW, added);
-                writer.insert(added);
+                table.insert(own);
             }
             case UPDATE -> {
                 var key = lock.key();
+                var table = root.holding(key);
                 @Nullable Object[] before = lock.lockedRow();
-                writer.check(CheckKind.MERGE_UPDATE, before);
+                table.check(CheckKind.MERGE_UPDATE, before);
                 @Nullable Object[] now = before.clone();
-                fill(step, row, now);
-                if (!writer.fireBeforeRow(TriggerEvent.UPDATE, key, before, now)) {
-                    return false;
-                }
-                writer.complete(CheckKind.UPDATED_ROW, now);
-                writer.update(key, before, now);
+                fill(step, row, table, now);
+                return table.writer.fireBeforeRow(TriggerEvent.UPDATE, key, before, now)
+                        && table.update(key, before, now) != null;
             }
             case DELETE -> {
                 var key = lock.key();
+                var table = root.holding(key);
                 @Nullable Object[] before = lock.lockedRow();
-                writer.check(CheckKind.MERGE_DELETE, before);
-                if (!writer.fireBeforeRow(TriggerEvent.DELETE, key, before, null)) {
+                table.check(CheckKind.MERGE_DELETE, before);
+                if (!table.writer.fireBeforeRow(TriggerEvent.DELETE, key, before, null)) {
                     return false;
                 }
-                writer.delete(key, before);
+                table.delete(key, before);
             }
             case SELECT, MERGE -> throw new AssertionError(step.plan.command());
         }
         return true;
     }
 
-    private static void fill(Step step, @Nullable Object[] row, @Nullable Object[] into) {
+    private static void fill(
+            Step step, @Nullable Object[] row, ResultTable table, @Nullable Object[] into) {
         for (int i = 0; i < step.values.length; i++) {
-            into[step.plan.columns()[i] - 1] = step.values[i].value(row, Evaluator.NO_ROW);
+            into[table.columns.inChild(step.plan.columns()[i]) - 1] =
+                    step.values[i].value(row, Evaluator.NO_ROW);
         }
     }
 

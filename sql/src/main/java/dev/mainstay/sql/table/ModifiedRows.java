@@ -26,14 +26,14 @@ final class ModifiedRows implements Rows {
     private final Execution execution;
     private final Transaction transaction;
     private final Rows input;
-    private final TableWriter writer;
+    private final ResultTable root;
     private final ForeignKeyChecks foreignKeys;
     private final Evaluator[] values;
     private final Evaluator[] returning;
     private final LastWrite lastWrite;
     private final UnaryOperator<@Nullable Object[]> withSystemColumns;
     private final RowLock lock;
-    private final RowLockMode strength;
+
     private final @Nullable PrefetchedRows prefetched;
     private final @Nullable ConflictAction conflict;
     private final @Nullable TableTriggers triggers;
@@ -45,15 +45,12 @@ final class ModifiedRows implements Rows {
     private boolean isDone;
 
     ModifiedRows(
-            Plan.Modify plan,
-            ForeignKeyChecks foreignKeys,
-            TableWriter writer,
-            Execution execution) {
+            Plan.Modify plan, ForeignKeyChecks foreignKeys, ResultTable root, Execution execution) {
         this.plan = plan;
         this.execution = execution;
         this.foreignKeys = foreignKeys;
-        this.writer = writer;
-        triggers = writer.triggers;
+        this.root = root;
+        triggers = root.writer.triggers;
         transaction = execution.transaction();
         input = execution.open(plan.input());
         values = Evaluators.compile(plan.values(), execution);
@@ -61,22 +58,31 @@ final class ModifiedRows implements Rows {
         lastWrite = LastWrite.of(execution);
         withSystemColumns = lastWrite.forReturning(plan);
         boolean isInsert = plan.command() == Query.Command.INSERT;
-        // For a BEFORE trigger PostgreSQL locks the row as if every column of SET changed.
-        boolean isRewrite =
-                plan.command() == Query.Command.UPDATE
-                        && !(triggers != null
-                                && triggers.hasBeforeUpdateOfRow()
-                                && writer.layout().hasKeyAmong(plan.updated()));
-        strength = isRewrite ? RowLockMode.REWRITE : RowLockMode.REMOVAL;
         prefetched =
                 isInsert
                         ? null
-                        : new PrefetchedRows(input, plan.keyColumn(), strength, transaction);
-        lock = new RowLock(writer.layout(), plan.keyColumn(), LockWaitPolicy.BLOCK, transaction);
-        conflict =
-                plan.conflict() == null
-                        ? null
-                        : new ConflictAction(plan.conflict(), writer, execution);
+                        : new PrefetchedRows(input, plan.keyColumn(), strength(root), transaction);
+        lock =
+                new RowLock(
+                        plan.table(),
+                        foreignKeys.layouts,
+                        plan.keyColumn(),
+                        LockWaitPolicy.BLOCK,
+                        execution);
+        conflict = plan.conflict() == null ? null : new ConflictAction(plan.conflict(), execution);
+    }
+
+    /// For a BEFORE trigger PostgreSQL locks the row as if every column of SET changed.
+    private RowLockMode strength(ResultTable table) {
+        var own = table.writer.triggers;
+        boolean isRewrite =
+                plan.command() == Query.Command.UPDATE
+                        && !(own != null
+                                && own.hasBeforeUpdateOfRow()
+                                && table.writer
+                                        .layout()
+                                        .hasKeyAmong(table.columns.inChild(plan.updated())));
+        return isRewrite ? RowLockMode.REWRITE : RowLockMode.REMOVAL;
     }
 
     @Override
@@ -134,30 +140,32 @@ final class ModifiedRows implements Rows {
     }
 
     /// Returns the inserted or updated row, or null if nothing was written.
-    private @Nullable Object @Nullable [] insert(@Nullable Object[] row) {
-        if (!writer.fireBeforeRow(TriggerEvent.INSERT, null, row)) {
+    private @Nullable Object @Nullable [] insert(@Nullable Object[] given) {
+        var table = root.route(given);
+        @Nullable Object[] row = table.columns.toChild(given);
+        if (!table.prepareInsert(CheckKind.INSERTED_ROW, row)) {
             return null;
         }
-        writer.complete(CheckKind.INSERTED_ROW, row);
         if (conflict != null) {
-            var clash = conflict.findConflict(row);
+            var clash = conflict.findConflict(table, row);
             if (clash != null) {
-                @Nullable Object @Nullable [] updated = conflict.resolve(clash, row);
+                @Nullable Object @Nullable [] updated = conflict.resolve(table, clash, row);
                 if (updated == null) {
-                    conflict.downgradeLock(clash);
+                    conflict.downgradeLock(table, clash);
                 }
                 lastWrite.markUpserted();
                 return updated;
             }
         }
-        writer.insert(row);
-        return row;
+        return table.insert(row);
     }
 
     /// Updates or deletes the newest version of a row. Returns the RETURNING list, or null if
     /// nothing was written.
     private @Nullable Object @Nullable [] change(@Nullable Object[] read) {
-        @Nullable Object @Nullable [] output = change(read, lock.lockNewest(read, strength));
+        var table = root.holding((byte[]) Objects.requireNonNull(read[plan.keyColumn()]));
+        @Nullable Object @Nullable [] output =
+                change(table, read, lock.lockNewest(read, strength(table)));
         if (output == null) {
             lock.recordVersion();
             lock.downgradeLock();
@@ -166,14 +174,14 @@ final class ModifiedRows implements Rows {
     }
 
     private @Nullable Object @Nullable [] change(
-            @Nullable Object[] read, RowLock.LockResult found) {
+            ResultTable table, @Nullable Object[] read, RowLock.LockResult found) {
         @Nullable Object @Nullable [] row =
                 switch (found) {
                     case UNCHANGED -> read;
                     case CHANGED -> recheck().run(read);
                     case DELETED, BUSY -> null;
                     case SELF_MODIFIED -> {
-                        checkSelfModified(lock.key());
+                        checkSelfModified(table.writer.triggers, lock.key());
                         yield null;
                     }
                 };
@@ -184,17 +192,18 @@ final class ModifiedRows implements Rows {
         if (plan.command() == Query.Command.DELETE) {
             lock.recordVersion();
             lastWrite.deleted(lock.key(), lock.lockedVersion());
-            return evaluateReturning(delete(lock.key(), before), row);
+            return evaluateReturning(delete(table, lock.key(), before), row);
         }
         @Nullable Object[] now = before.clone();
         for (int i = 0; i < values.length; i++) {
-            now[plan.updated()[i] - 1] = values[i].value(row, Evaluator.NO_ROW);
+            now[table.columns.inChild(plan.updated()[i]) - 1] =
+                    values[i].value(row, Evaluator.NO_ROW);
         }
-        if (!writer.layout().hasSameKeys(before, now) && !lock.upgradeForKeyChange()) {
-            return change(read, lock.lockNewest(read, RowLockMode.REMOVAL));
+        if (!table.writer.layout().hasSameKeys(before, now) && !lock.upgradeForKeyChange()) {
+            return change(table, read, lock.lockNewest(read, RowLockMode.REMOVAL));
         }
         lock.recordVersion();
-        return evaluateReturning(update(lock.key(), before, now), row);
+        return evaluateReturning(update(table, lock.key(), before, now), row);
     }
 
     private RecheckRun recheck() {
@@ -208,11 +217,11 @@ final class ModifiedRows implements Rows {
 
     /// Throws 27000 if a trigger or a function has changed the row. A row that the join merely
     /// found twice is no error: the first match changes it.
-    private void checkSelfModified(byte[] key) {
-        if (triggers != null) {
-            triggers.checkSelfModified(key);
+    private void checkSelfModified(@Nullable TableTriggers own, byte[] key) {
+        if (own != null) {
+            own.checkSelfModified(key);
         }
-        if ((triggers == null && transaction.wasWrittenByNestedCode(key))
+        if ((own == null && transaction.wasWrittenByNestedCode(key))
                 || transaction.moves().endsInCode(key)) {
             throw TableTriggers.changedByTrigger(
                     plan.command() == Query.Command.DELETE
@@ -221,22 +230,18 @@ final class ModifiedRows implements Rows {
         }
     }
 
-    private @Nullable Object @Nullable [] delete(byte[] key, @Nullable Object[] before) {
-        if (!writer.fireBeforeRow(TriggerEvent.DELETE, key, before, null)) {
-            return null;
-        }
-        writer.delete(key, before);
-        return before;
+    private static @Nullable Object @Nullable [] delete(
+            ResultTable table, byte[] key, @Nullable Object[] before) {
+        return table.writer.fireBeforeRow(TriggerEvent.DELETE, key, before, null)
+                ? table.delete(key, before)
+                : null;
     }
 
-    private @Nullable Object @Nullable [] update(
-            byte[] key, @Nullable Object[] before, @Nullable Object[] now) {
-        if (!writer.fireBeforeRow(TriggerEvent.UPDATE, key, before, now)) {
-            return null;
-        }
-        writer.complete(CheckKind.UPDATED_ROW, now);
-        writer.update(key, before, now);
-        return now;
+    private static @Nullable Object @Nullable [] update(
+            ResultTable table, byte[] key, @Nullable Object[] before, @Nullable Object[] now) {
+        return table.writer.fireBeforeRow(TriggerEvent.UPDATE, key, before, now)
+                ? table.update(key, before, now)
+                : null;
     }
 
     @Override

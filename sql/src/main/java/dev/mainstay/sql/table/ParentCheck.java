@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.error.SqlException;
@@ -83,32 +84,82 @@ final class ParentCheck {
         return nulls == 0;
     }
 
+    /// The index entry of a parent, and the table or partition that would have it.
+    private record Sought(TableLayout layout, IndexKeys index, byte[] entry) {}
+
+    /// Returns null if no parent can have the values.
+    private @Nullable Sought locate(
+            Constraint constraint, TableLayout child, Relation parent, @Nullable Object[] values) {
+        var named = keys.layout(parent);
+        var namedIndex = named.keys(constraint.index()).index();
+        @Nullable Object @Nullable [] sought =
+                toParentKey(
+                        constraint,
+                        Objects.requireNonNull(constraint.foreign()),
+                        namedIndex,
+                        child,
+                        named,
+                        values);
+        var leaf =
+                parent.isPartitioned() && sought != null
+                        ? keys.partitioned.referenced(named, namedIndex, sought)
+                        : parent;
+        if (leaf == null || sought == null) {
+            return null;
+        }
+        var layout = parent.isPartitioned() ? keys.layout(leaf) : named;
+        var index =
+                layout.keys(
+                        parent.isPartitioned()
+                                ? InheritanceTree.ownPart(
+                                        execution.catalog(), leaf, constraint.index())
+                                : constraint.index());
+        return new Sought(
+                layout, index, index.prefix(new KeyBuilder(), sought, sought.length).toByteArray());
+    }
+
+    /// Throws 23503 if the partition that a key refers to has the parent of these values.
+    void checkAbsent(Constraint key, TableLayout child, @Nullable Object[] values) {
+        var foreign = Objects.requireNonNull(key.foreign());
+        var partition = Objects.requireNonNull(execution.catalog().relation(foreign.table()));
+        var sought =
+                Arrays.asList(values).contains(null) ? null : locate(key, child, partition, values);
+        if (sought != null && execution.transaction().getNewest(sought.entry) != null) {
+            throw new SqlException(
+                            SqlState.FOREIGN_KEY_VIOLATION,
+                            "removing partition \"%s\" violates foreign key constraint \"%s\""
+                                    .formatted(partition.name(), key.name()))
+                    .withDetail(
+                            "%s is still referenced from table \"%s\"."
+                                    .formatted(
+                                            new ConstraintViolations(child, execution)
+                                                    .key(key.columns(), values),
+                                            child.table().name()));
+        }
+    }
+
     void check(
             Constraint constraint, TableLayout child, Relation parent, @Nullable Object[] values) {
-        var foreign = Objects.requireNonNull(constraint.foreign());
-        var layout = keys.layout(parent);
-        var index = layout.keys(constraint.index());
-        @Nullable Object @Nullable [] sought =
-                toParentKey(constraint, foreign, index.index(), child, layout, values);
-        var entry =
-                sought == null
-                        ? null
-                        : index.prefix(new KeyBuilder(), sought, sought.length).toByteArray();
-        if (entry != null && known.contains(Key.wrap(entry))) {
+        if (!(locate(constraint, child, parent, values)
+                instanceof Sought(var layout, var index, var entry))) {
+            reportMissing(constraint, child, parent, values);
+            return;
+        }
+        if (known.contains(Key.wrap(entry))) {
             return;
         }
         Runnable check =
                 () -> {
-                    if (entry != null && isObsolete(constraint, child, values, entry)) {
+                    if (isObsolete(constraint, child, values, entry)) {
                         return;
                     }
-                    if (entry == null || !exists(layout, index, entry)) {
+                    if (!exists(layout, index, entry)) {
                         reportMissing(constraint, child, parent, values);
                     } else {
                         remember(entry);
                     }
                 };
-        if (entry != null && lockPipelined(layout, index, entry, check)) {
+        if (lockPipelined(layout, index, entry, check)) {
             remember(entry);
         } else {
             check.run();
@@ -206,6 +257,13 @@ final class ParentCheck {
                 checkSameParent(parent, index, entry, owner);
             }
             if (owner == null) {
+                var move =
+                        row == null || !parent.table().inheritance().isPartition()
+                                ? null
+                                : transaction.moves().find(row, 0);
+                if (move != null) {
+                    move.checkSamePartition();
+                }
                 return false;
             }
             if (Arrays.equals(owner, row)) {

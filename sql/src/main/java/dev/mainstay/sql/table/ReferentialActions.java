@@ -49,7 +49,8 @@ final class ReferentialActions {
         if (isLenient && parentExists(parent, reference, key)) {
             return;
         }
-        if (!visit(parent, reference, key, RowLockMode.KEY_SHARE, _ -> {})) {
+        if (keys.partitioned.referencing(reference).stream()
+                .noneMatch(leaf -> visit(parent, leaf, key, RowLockMode.KEY_SHARE, _ -> {}))) {
             return;
         }
         var constraint = reference.constraint();
@@ -112,50 +113,67 @@ final class ReferentialActions {
             @Nullable Object[] key,
             @Nullable Object @Nullable [] now,
             ForeignKeyAction action) {
-        var writer = keys.writer(reference.child());
-        var columns = reference.constraint().columns();
+        var root = keys.writer(reference.child());
         TriggerEvent event =
                 action == ForeignKeyAction.CASCADE && now == null
                         ? TriggerEvent.DELETE
                         : TriggerEvent.UPDATE;
-        ReplicaIdentityChecks.check(
-                reference.child(),
-                event == TriggerEvent.DELETE ? Query.Command.DELETE : Query.Command.UPDATE,
-                execution.env().catalog());
-        if (writer.triggers != null) {
-            writer.triggers.setUpdated(columns);
-            writer.triggers.fireBeforeStatement(event);
+        var triggers = root.writer.triggers;
+        if (triggers != null) {
+            triggers.setUpdated(reference.constraint().columns());
+            triggers.fireBeforeStatement(event);
         }
-        var strength =
-                event == TriggerEvent.DELETE ? RowLockMode.UPDATE : RowLockMode.NO_KEY_UPDATE;
-        Consumer<Child> change =
-                child -> {
-                    if (event == TriggerEvent.DELETE) {
-                        if (prepare(writer, TriggerEvent.DELETE, child, null)) {
-                            writer.delete(child.key, child.row);
+        for (var leaf : keys.partitioned.referencing(reference)) {
+            ReplicaIdentityChecks.check(
+                    leaf.child(),
+                    event == TriggerEvent.DELETE ? Query.Command.DELETE : Query.Command.UPDATE,
+                    execution.env().catalog());
+            var strength =
+                    event == TriggerEvent.DELETE ? RowLockMode.UPDATE : RowLockMode.NO_KEY_UPDATE;
+            visit(
+                    parent,
+                    leaf,
+                    key,
+                    strength,
+                    child -> {
+                        var table = root.of(leaf.child());
+                        if (event == TriggerEvent.UPDATE) {
+                            update(parent, reference, table, child, now, action);
+                        } else if (prepare(table.writer, TriggerEvent.DELETE, child, null)) {
+                            table.delete(child.key, child.row);
                         }
-                        return;
-                    }
-                    @Nullable Object[] row = child.row.clone();
-                    for (int i = 0; i < columns.size(); i++) {
-                        int column = columns.get(i);
-                        if (action == ForeignKeyAction.CASCADE && now != null) {
-                            row[column - 1] = assigned(parent, reference, i, now[i]);
-                        } else if (isSet(reference, column)) {
-                            row[column - 1] =
-                                    action == ForeignKeyAction.SET_NULL
-                                            ? null
-                                            : defaultOf(reference, column);
-                        }
-                    }
-                    if (prepare(writer, TriggerEvent.UPDATE, child, row)) {
-                        writer.complete(row);
-                        writer.update(child.key, child.row, row);
-                    }
-                };
-        visit(parent, reference, key, strength, change);
-        if (writer.triggers != null) {
-            writer.triggers.queueAfterStatement(event);
+                    });
+        }
+        if (triggers != null) {
+            triggers.queueAfterStatement(event);
+        }
+    }
+
+    /// @param table the referencing table, or its partition that holds the child
+    private void update(
+            TableLayout parent,
+            Reference reference,
+            ResultTable table,
+            Child child,
+            @Nullable Object @Nullable [] now,
+            ForeignKeyAction action) {
+        var columns = reference.constraint().columns();
+        @Nullable Object[] row = child.row.clone();
+        for (int i = 0; i < columns.size(); i++) {
+            int column = columns.get(i);
+            int position = table.columns.inChild(column) - 1;
+            if (action == ForeignKeyAction.CASCADE && now != null) {
+                row[position] = assigned(parent, reference, i, now[i]);
+            } else if (isSet(reference, column)) {
+                row[position] =
+                        action == ForeignKeyAction.SET_NULL ? null : defaultOf(reference, column);
+            }
+        }
+        if (table.writer.triggers != null) {
+            table.writer.triggers.setUpdated(table.columns.inChild(columns));
+        }
+        if (prepare(table.writer, TriggerEvent.UPDATE, child, row)) {
+            table.update(child.key, child.row, row);
         }
     }
 

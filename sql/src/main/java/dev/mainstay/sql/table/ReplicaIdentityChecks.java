@@ -30,18 +30,21 @@ final class ReplicaIdentityChecks {
     }
 
     /// Checks every command that a step may run, whether or not it finds a row.
-    static void check(Plan.Modify step, CatalogView catalog) {
-        check(step.table(), step.command(), catalog);
+    ///
+    /// @param table the step's table, or a descendant that the step writes
+    static void check(Plan.Modify step, Relation table, CatalogView catalog) {
+        check(table, step.command(), catalog);
         if (step.conflict() != null && step.conflict().isUpdate()) {
-            check(step.table(), Query.Command.UPDATE, catalog);
+            check(table, Query.Command.UPDATE, catalog);
         }
         for (var when : step.steps()) {
-            check(step.table(), when.command(), catalog);
+            check(table, when.command(), catalog);
         }
     }
 
     static void check(Relation table, Query.Command command, CatalogView catalog) {
-        if (command != Query.Command.UPDATE && command != Query.Command.DELETE) {
+        if ((command != Query.Command.UPDATE && command != Query.Command.DELETE)
+                || table.isPartitioned()) {
             return;
         }
         var checks = of(catalog);

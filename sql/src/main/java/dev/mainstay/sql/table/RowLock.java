@@ -1,15 +1,21 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.ColumnMap;
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.LockWaitPolicy;
 import dev.mainstay.sql.plan.tree.Recheck;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.NewestRows;
 import dev.mainstay.sql.txn.RowLockMode;
+import dev.mainstay.sql.txn.RowMoves;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.type.PgRecord;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -33,10 +39,18 @@ final class RowLock implements AutoCloseable {
     }
 
     private final Transaction transaction;
-    private final TableLayout layout;
+    private final Execution execution;
+    private final TableLayouts layouts;
+
+    /// The table that the plan names.
+    private final TableLayout named;
+
+    /// The table of the last row: the named one, or one of its partitions or inheritance children.
+    private TableLayout layout;
+
     private final int keyColumn;
     private final LockWaitPolicy waitPolicy;
-    private final NewestRows newestRows;
+    private NewestRows newestRows;
 
     /// The last result of [#lockNewest]. The fields below hold that row's key, version and lock
     /// strength.
@@ -46,9 +60,17 @@ final class RowLock implements AutoCloseable {
     private @Nullable StoredRow newest;
     private RowLockMode taken = RowLockMode.KEY_SHARE;
 
-    RowLock(TableLayout layout, int keyColumn, LockWaitPolicy waitPolicy, Transaction transaction) {
-        this.transaction = transaction;
-        this.layout = layout;
+    RowLock(
+            Relation table,
+            TableLayouts layouts,
+            int keyColumn,
+            LockWaitPolicy waitPolicy,
+            Execution execution) {
+        this.execution = execution;
+        this.layouts = layouts;
+        transaction = execution.transaction();
+        named = layouts.of(table, execution::type);
+        layout = named;
         this.keyColumn = keyColumn;
         this.waitPolicy = waitPolicy;
         newestRows = transaction.openNewestRows(IndexKeys.endOfPrefix(layout.rowPrefix()));
@@ -71,6 +93,9 @@ final class RowLock implements AutoCloseable {
         found = LockResult.UNCHANGED;
         if (row[keyColumn] instanceof byte[] read) {
             key = read;
+            if (!ChildTables.isOwn(layout.table(), key)) {
+                enter(ChildTables.holding(named.table(), key, execution.catalog()));
+            }
             found = follow(row[keyColumn + 1] instanceof Long revision ? revision : 0, strength);
         }
         if ((found == LockResult.CHANGED || found == LockResult.DELETED) && hasFixedSnapshot()) {
@@ -79,6 +104,17 @@ final class RowLock implements AutoCloseable {
                     "could not serialize access due to concurrent update");
         }
         return found;
+    }
+
+    /// Goes on with the rows of a child. Throws 40001 if DDL has changed it since they were read.
+    private void enter(Relation child) {
+        if (!transaction.tables().isLockedForWriting(child.oid())
+                && !transaction.tables().use(child.oid(), TableLockMode.ROW_SHARE)) {
+            throw CurrentTables.changed(child);
+        }
+        layout = layouts.of(child, execution::type);
+        newestRows.close();
+        newestRows = transaction.openNewestRows(IndexKeys.endOfPrefix(layout.rowPrefix()));
     }
 
     /// Upgrades the lock of an UPDATE that changes a key, so that it conflicts with FOR KEY SHARE.
@@ -146,6 +182,10 @@ final class RowLock implements AutoCloseable {
             if (move == null || move.to() == null) {
                 return LockResult.DELETED;
             }
+            if (hasFixedSnapshot() && RowMoves.destination(move.to()).length == 0) {
+                return LockResult.DELETED;
+            }
+            move.checkSamePartition();
             key = move.to();
             since = move.revision();
         }
@@ -189,13 +229,20 @@ final class RowLock implements AutoCloseable {
         if (found == LockResult.DELETED) {
             row[keyColumn] = null;
         } else if (found == LockResult.CHANGED) {
+            var columns = ColumnMap.of(named.table(), layout.table());
             var shape =
                     new ScanProjection(
-                            ScanSource.ofPresent(layout, transaction), table.attributes(), null);
+                            ScanSource.ofPresent(layout, transaction),
+                            columns.inChild(table.attributes()),
+                            null);
             @Nullable Object[] values =
                     shape.complete(shape.of(key, Objects.requireNonNull(newest)));
             for (int i = 0; i < values.length; i++) {
-                row[table.positions()[i]] = values[i];
+                row[table.positions()[i]] =
+                        table.attributes()[i] == 0 && values[i] instanceof PgRecord whole
+                                ? ScanProjection.record(
+                                        named, columns.toParent(whole.fields()), _ -> true)
+                                : values[i];
             }
         }
     }

@@ -222,6 +222,9 @@ public final class StoredRewrite implements TableRewrite {
 
     @Override
     public void check(Context context, Relation table, Relation.Constraint constraint) {
+        if (table.isPartitioned()) {
+            return;
+        }
         try (var execution = execution(context)) {
             if (constraint.kind() == ConstraintKind.FOREIGN_KEY) {
                 checkParents(table, constraint, execution);
@@ -300,6 +303,38 @@ public final class StoredRewrite implements TableRewrite {
                         parents.check(constraint, layout, parent, values);
                     }
                 });
+    }
+
+    @Override
+    public boolean fitsBounds(Context context, Relation partition) {
+        try (var execution = execution(context)) {
+            var router =
+                    new PartitionRouter(
+                            tables.layout(partition, execution), context.catalog(), execution);
+            boolean[] fits = {true};
+            forEach(partition, execution, (_, row) -> fits[0] = fits[0] && router.fits(row));
+            return fits[0];
+        }
+    }
+
+    @Override
+    public void checkUnreferenced(Context context, Relation table, Relation.Constraint key) {
+        try (var execution = execution(context)) {
+            var keys = tables.foreignKeys(execution);
+            var parents = new ParentCheck(execution, keys, false);
+            for (var leaf :
+                    keys.partitioned.referencing(new ForeignKeyChecks.Reference(table, key))) {
+                var layout = keys.layout(leaf.child());
+                forEach(
+                        leaf.child(),
+                        execution,
+                        (_, row) ->
+                                parents.checkAbsent(
+                                        leaf.constraint(),
+                                        layout,
+                                        ForeignKeyChecks.values(leaf.constraint().columns(), row)));
+            }
+        }
     }
 
     @Override

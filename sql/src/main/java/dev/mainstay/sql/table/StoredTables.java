@@ -2,6 +2,7 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.CatalogHistory;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
@@ -130,7 +131,9 @@ public final class StoredTables implements TableAccess {
         if (step.command() == Query.Command.INSERT) {
             for (var constraint : table.constraints()) {
                 var key = constraint.foreign();
-                if (key != null && !ForeignKeyChecks.lockForLookup(transaction, key.table())) {
+                if (key != null
+                        && !InheritanceTree.isForReferencedPartition(table, constraint)
+                        && !ForeignKeyChecks.lockForLookup(transaction, key.table())) {
                     return false;
                 }
             }
@@ -143,7 +146,7 @@ public final class StoredTables implements TableAccess {
 
     @Override
     public Rows modify(Plan.Modify plan, Execution execution) {
-        ReplicaIdentityChecks.check(plan, execution.env().catalog());
+        ReplicaIdentityChecks.check(plan, plan.table(), execution.env().catalog());
         // All writing steps of a statement share one queue of checks and triggers.
         var foreignKeys =
                 execution.shared(
@@ -156,9 +159,10 @@ public final class StoredTables implements TableAccess {
             return new ViewRows(plan, foreignKeys, layout, execution);
         }
         var writer = new TableWriter(layout, plan.rules(), execution, numbers, foreignKeys);
+        var root = new ResultTable(writer, plan, foreignKeys, execution);
         return plan.command() == Query.Command.MERGE
-                ? new MergedRows(plan, foreignKeys, writer, execution)
-                : new ModifiedRows(plan, foreignKeys, writer, execution);
+                ? new MergedRows(plan, foreignKeys, root, execution)
+                : new ModifiedRows(plan, foreignKeys, root, execution);
     }
 
     /// Returns a writer for rows that DDL produces, as in a table rewrite.

@@ -32,6 +32,12 @@ public interface TableRewrite {
     /// Validates all rows against a CHECK constraint (23514) or a foreign key (23503).
     void check(Context context, Relation table, Relation.Constraint constraint);
 
+    /// Returns whether all rows of a partition lie within its bound and those of its ancestors.
+    boolean fitsBounds(Context context, Relation partition);
+
+    /// Throws 23503 if a row of the table refers by this key to a row of the key's partition.
+    void checkUnreferenced(Context context, Relation table, Relation.Constraint key);
+
     /// Throws 23502 if one of the columns contains a NULL.
     void checkNotNull(Context context, Relation table, List<Integer> columns);
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.ColumnMap;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Trigger;
 import dev.mainstay.sql.error.SqlException;
@@ -121,6 +122,12 @@ final class TableTriggers {
 
     void setUpdated(List<Integer> columns) {
         updated = columns;
+    }
+
+    /// Learns which columns a step on an ancestor sets.
+    void setUpdated(Plan.Modify plan, ColumnMap columns) {
+        var _ = events(plan);
+        updated = updated == null ? null : columns.inChild(updated);
     }
 
     /// Fires the BEFORE STATEMENT triggers of every event that `plan` may cause.
@@ -322,10 +329,8 @@ final class TableTriggers {
             TriggerEvent event,
             @Nullable Object @Nullable [] before,
             @Nullable Object @Nullable [] now) {
+        capture(event, before, now);
         var changed = transitionRows(event);
-        if (changed != null) {
-            changed.add(before, now);
-        }
         for (var enabled : triggers) {
             var trigger = enabled.trigger;
             if (trigger.isBefore() || !matches(trigger, event, true)) {
@@ -347,6 +352,17 @@ final class TableTriggers {
                                         null);
                 queue(trigger, event, call, old, fresh);
             }
+        }
+    }
+
+    /// Adds a row of the table or of a descendant to the transition tables.
+    void capture(
+            TriggerEvent event,
+            @Nullable Object @Nullable [] before,
+            @Nullable Object @Nullable [] now) {
+        var changed = transitionRows(event);
+        if (changed != null) {
+            changed.add(before, now);
         }
     }
 

@@ -7,7 +7,6 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.query.Query.CheckKind;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.Isolation;
@@ -49,10 +48,6 @@ final class TableWriter {
 
     private final TableCounts.Counts counts;
     private final AtomicLong inserted;
-
-    private final List<ViewCheck> viewChecks = new ArrayList<>();
-
-    private record ViewCheck(CheckKind kind, String name, Evaluator condition) {}
 
     private record Check(Relation.Constraint constraint, Evaluator condition) {}
 
@@ -98,10 +93,6 @@ final class TableWriter {
             generated[count++] = LargeValues.compile(column.getValue(), execution);
         }
         addChecks(rules.checks(), execution);
-        for (var check : rules.views()) {
-            var condition = LargeValues.compile(check.condition(), execution);
-            viewChecks.add(new ViewCheck(check.kind(), check.name(), condition));
-        }
     }
 
     private void addChecks(Map<Integer, Expr> rules, Execution execution) {
@@ -162,14 +153,7 @@ final class TableWriter {
         checkConstraints(row);
     }
 
-    /// Like [#complete], for a row of a user's statement, which must first pass the policies.
-    void complete(CheckKind kind, @Nullable Object[] row) {
-        generate(row);
-        check(kind, row);
-        checkConstraints(row);
-    }
-
-    private void checkConstraints(@Nullable Object[] row) {
+    void checkConstraints(@Nullable Object[] row) {
         for (var column : layout.table().columns()) {
             if (column.isNotNull() && !column.isDropped() && row[column.number() - 1] == null) {
                 throw violations.notNull(column, row);
@@ -193,16 +177,7 @@ final class TableWriter {
         }
     }
 
-    /// Enforces WITH CHECK OPTION of the written views, or the policies of row level security.
-    void check(CheckKind kind, @Nullable Object[] row) {
-        for (var check : viewChecks) {
-            if (check.kind == kind && !check.condition.isTrue(row, Evaluator.NO_ROW)) {
-                throw violations.checkOption(kind, check.name, row);
-            }
-        }
-    }
-
-    private void generate(@Nullable Object[] row) {
+    void generate(@Nullable Object[] row) {
         for (int i = 0; i < generated.length; i++) {
             row[generatedColumns[i] - 1] = generated[i].value(row, Evaluator.NO_ROW);
         }
@@ -214,7 +189,7 @@ final class TableWriter {
         for (var index : others) {
             index.insert(key, row);
         }
-        check(CheckKind.VIEW, row);
+
         counts.add(Kind.INSERTED);
         inserted.incrementAndGet();
         foreignKeys.inserted(layout, row);
@@ -421,7 +396,7 @@ final class TableWriter {
         for (var index : others) {
             index.update(key, before, newKey, now);
         }
-        check(CheckKind.VIEW, now);
+
         foreignKeys.updated(layout, before, now);
         if (triggers != null) {
             triggers.wrote(key);
@@ -470,10 +445,20 @@ final class TableWriter {
 
     /// Deletes a locked row and its index entries.
     void delete(byte[] key, @Nullable Object[] row) {
+        moveOut(key, row, null);
+    }
+
+    /// Like [#delete]. If `now` is given, an UPDATE moves the row to another partition with these
+    /// values.
+    void moveOut(byte[] key, @Nullable Object[] row, @Nullable Object @Nullable [] now) {
         transaction.lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
         counts.add(Kind.DELETED);
         transaction.delete(key);
-        transaction.moves().deleted(key);
+        if (now == null) {
+            transaction.moves().deleted(key);
+        } else {
+            transaction.moves().leftPartition(key);
+        }
         for (var builder : entries) {
             if (builder.covers(row)) {
                 transaction.delete(builder.keys().entry(builder.values(row), key).key());
@@ -482,7 +467,7 @@ final class TableWriter {
         for (var index : others) {
             index.delete(key, row);
         }
-        foreignKeys.deleted(layout, row);
+        foreignKeys.deleted(layout, row, now);
         if (triggers != null) {
             triggers.wrote(key);
             triggers.queueAfterRow(TriggerEvent.DELETE, row, null);

@@ -23,6 +23,8 @@
 /// - For ANALYZE: [RowSampler], [ExpressionSampler], [ModifiedRowCounts].
 /// - For materialized views: [RowDifferences].
 /// - For monitoring: [TableCounts], [StoredSizes], [RowChangeTexts].
+/// - Partitions and inheritance: [ResultTable], [PartitionRouter], [ChildTables],
+///   [PartitionedKeys].
 @NullMarked
 package dev.mainstay.sql.table;
 

@@ -58,6 +58,9 @@ public enum Feature {
     /// Columns and index keys of the text search types; text search configurations and
     /// dictionaries.
     TEXT_SEARCH(3, "text search"),
+    /// Partitioned tables, partitions and inheritance children, and the marker of a row that has
+    /// moved to another partition.
+    PARTITIONS(3, "partitioning or inheritance"),
     /// The rows of dropped, truncated and rewritten tables are kept as long as other history.
     RETAINED_RANGES(3, "keeping the rows of dropped tables"),
 

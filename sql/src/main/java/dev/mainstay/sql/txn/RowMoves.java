@@ -1,6 +1,8 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -21,6 +23,10 @@ public final class RowMoves {
 
     private static final byte MOVED = CatalogPrefix.MOVED_ROW;
     private static final byte[] NOWHERE = {};
+
+    /// The marker's value for a row that has moved to another partition. No row's key is that
+    /// short.
+    private static final byte[] OTHER_PARTITION = {0};
 
     /// The most markers that one command deletes.
     private static final int PIECE = 5_000;
@@ -48,7 +54,31 @@ public final class RowMoves {
     /// A row's new key, and the revision since which it has that key.
     ///
     /// @param to null if the row was deleted
-    public record Move(byte @Nullable [] to, long revision) {}
+    public record Move(byte @Nullable [] to, long revision) {
+        /// Throws 40001 if the row has moved to another partition. As in PostgreSQL, no statement
+        /// follows it there.
+        public void checkSamePartition() {
+            if (Arrays.equals(to, OTHER_PARTITION)) {
+                throw new SqlException(
+                        SqlState.T_R_SERIALIZATION_FAILURE,
+                        "tuple to be locked was already moved to another partition due to"
+                                + " concurrent update");
+            }
+        }
+    }
+
+    /// Returns the new key in a marker's value, or no bytes if the row has left its table.
+    public static byte[] destination(byte[] marker) {
+        return Arrays.equals(marker, OTHER_PARTITION) ? NOWHERE : marker;
+    }
+
+    /// Records that this transaction deletes a row in order to insert it into another partition.
+    public void leftPartition(byte[] row) {
+        var origin = origin(row);
+        if (origin != null) {
+            transaction.put(key(origin), OTHER_PARTITION);
+        }
+    }
 
     /// Records that this transaction changes a row's key. Call it before writing the new key.
     public void moved(byte[] from, byte[] to) {

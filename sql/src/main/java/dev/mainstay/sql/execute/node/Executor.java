@@ -64,6 +64,7 @@ public final class Executor {
             case Plan.Aggregate aggregate -> AggregateRows.open(aggregate, execution);
             case Plan.WindowAgg window -> new WindowRows(window, execution);
             case Plan.Append append -> new AppendRows(open(append.inputs(), execution));
+            case Plan.Children children -> new ChildRows(children, execution);
             case Plan.SetOp operation -> new SetOpRows(operation, execution);
             case Plan.RecursiveUnion union -> new RecursiveRows(union, execution);
             case Plan.Memoize cache -> new MemoizeRows(cache, execution);

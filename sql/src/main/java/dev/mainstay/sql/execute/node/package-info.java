@@ -16,6 +16,7 @@
 /// - Windows: [WindowRows], [WindowPartition], [WindowFrame], [PeerGroup], [RangeOffset],
 ///   [InRangeComparison], [WindowFunction], [WindowAggregate], [RankFunctions],
 ///   [WindowValueFunctions].
+/// - Partitions and inheritance children: [ChildRows].
 @NullMarked
 package dev.mainstay.sql.execute.node;
 

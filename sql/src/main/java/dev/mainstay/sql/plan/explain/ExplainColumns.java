@@ -108,6 +108,7 @@ final class ExplainColumns {
                         : over(p.input()).of(p.calls().get(own));
             }
             case Plan.Append p -> column(p.inputs().getFirst(), column);
+            case Plan.Children p -> column(p.inputs().getFirst(), column);
             case Plan.SetOp p -> column(p.left(), column);
             case Plan.RecursiveUnion p -> column(p.first(), column);
             case Plan.Modify p -> returned(p).of(p.returning().get(column));

@@ -95,6 +95,7 @@ final class ExplainNodeBuilder {
                             Plan.Limit _,
                             Plan.Unique _,
                             Plan.Append _,
+                            Plan.Children _,
                             Plan.MergeAppend _ ->
                             false;
                     case Plan.SetOp _, Plan.WindowAgg _, Plan.ProjectSet _, Plan.Project _ -> false;
@@ -445,6 +446,11 @@ final class ExplainNodeBuilder {
                         : node.detail("Run Condition", names.inside(p).of(p.runCondition()));
             }
             case Plan.Append p -> node("Append", p, p.inputs().toArray(Plan[]::new));
+            case Plan.Children p ->
+                    p.keys().isEmpty()
+                            ? node("Append", p, p.inputs().toArray(Plan[]::new))
+                            : node("Merge Append", p, p.inputs().toArray(Plan[]::new))
+                                    .detail("Sort Key", sortKeys(p, p.keys()));
             case Plan.SetOp p -> {
                 var command =
                         (p.kind() == SetOperator.INTERSECT ? "Intersect" : "Except")

@@ -288,6 +288,16 @@ public sealed interface Plan {
 
     record Append(List<Plan> inputs, int width, Cost cost) implements Plan {}
 
+    /// Reads the partitions or inheritance children of a table: one after the other or, with
+    /// `keys`, merged as by [MergeAppend]. An input is opened only when its rows are needed.
+    record Children(
+            List<Plan> inputs,
+            List<Expr.SortKey> keys,
+            @Nullable RuntimePruning pruning,
+            int width,
+            Cost cost)
+            implements Plan {}
+
     /// Merges inputs that are each sorted by `keys`, whose expressions are all [Expr.Slot]s.
     record MergeAppend(List<Plan> inputs, List<Expr.SortKey> keys, int width, Cost cost)
             implements Plan {}

@@ -36,6 +36,7 @@ public final class PlanTree {
             case Plan.Aggregate p -> List.of(p.input());
             case Plan.WindowAgg p -> List.of(p.input());
             case Plan.Append p -> p.inputs();
+            case Plan.Children p -> p.inputs();
             case Plan.SetOp p -> List.of(p.left(), p.right());
             case Plan.RecursiveUnion p -> List.of(p.first(), p.next());
             case Plan.Memoize p -> List.of(p.input());
@@ -97,6 +98,12 @@ public final class PlanTree {
                 visit(p.condition(), to);
             }
             case Plan.MergeAppend p -> keys(p.keys(), to);
+            case Plan.Children p -> {
+                keys(p.keys(), to);
+                if (p.pruning() != null) {
+                    p.pruning().filter().expressions().forEach(to);
+                }
+            }
             case Plan.Aggregate p -> {
                 p.keys().forEach(to);
                 p.aggregates().forEach(to);

@@ -13,6 +13,7 @@ public final class CatalogFunctions {
         DefinitionFunctions.register(builtins);
         CollationFunctions.register(builtins);
         CommentFunctions.register(builtins);
+        PartitionFunctions.register(builtins);
         PrivilegeFunctions.register(builtins);
         ProcedureFunctions.register(builtins);
         PublicationFunctions.register(builtins);

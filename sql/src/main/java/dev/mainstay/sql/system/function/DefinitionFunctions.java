@@ -44,8 +44,6 @@ final class DefinitionFunctions {
                 .two("pg_get_ruledef_ext", (call, rule, _) -> rule(call, oid(rule)));
         for (var name :
                 new String[] {
-                    "pg_get_partkeydef",
-                    "pg_get_partition_constraintdef",
                     "pg_get_statisticsobjdef",
                     "pg_get_statisticsobjdef_columns",
                     "pg_get_statisticsobjdef_expressions"

@@ -10,6 +10,7 @@ import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.service.StoredSqlDisplay;
 import dev.mainstay.sql.type.IdentifierQuoting;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,28 @@ record IndexDefinition(
                         table.column(index.included().get(number - keys - 1)).name());
     }
 
+    /// Writes a part of a partition key, which reads like the key of a btree index.
+    static String part(CatalogView catalog, StoredSqlDisplay texts, Relation table, Part part) {
+        var index =
+                new Index(
+                        0,
+                        "",
+                        0,
+                        List.of(part),
+                        List.of(),
+                        false,
+                        false,
+                        true,
+                        null,
+                        true,
+                        true,
+                        "btree",
+                        Map.of(),
+                        false);
+        var definition = new IndexDefinition(catalog, texts, table, index, false);
+        return definition.key(part) + definition.attributes(0);
+    }
+
     private String key(Part part) {
         var expression = part.expression();
         return expression == null
@@ -43,7 +66,8 @@ record IndexDefinition(
 
     String statement() {
         var text = new StringBuilder(index.isUnique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ");
-        text.append(IdentifierQuoting.quote(index.name())).append(" ON ");
+        text.append(IdentifierQuoting.quote(index.name()))
+                .append(table.isPartitioned() && !isPretty ? " ON ONLY " : " ON ");
         text.append(
                 isPretty
                         ? VisibleNames.relation(catalog, table)

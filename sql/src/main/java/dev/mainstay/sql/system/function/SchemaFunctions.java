@@ -13,7 +13,6 @@ import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import java.util.Iterator;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Functions about the search path, keywords and options, and other small catalog functions.
@@ -35,9 +34,7 @@ final class SchemaFunctions {
                 .many("pg_describe_object", SchemaFunctions::describe)
                 .one("pg_tablespace_location", (_, _) -> "")
                 .one("row_security_active", SchemaFunctions::isRowSecurityActive)
-                .one("row_security_active_name", SchemaFunctions::isRowSecurityActive)
-                .rows("pg_partition_tree", (_, _) -> List.<@Nullable Object>of().iterator())
-                .rows("pg_partition_ancestors", (_, _) -> List.<@Nullable Object>of().iterator());
+                .one("row_security_active_name", SchemaFunctions::isRowSecurityActive);
     }
 
     private static @Nullable Object current(CallSite call) {

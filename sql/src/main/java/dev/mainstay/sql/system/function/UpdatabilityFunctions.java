@@ -38,7 +38,7 @@ final class UpdatabilityFunctions {
         if (relation == null) {
             return 0;
         }
-        if (relation.kind() == RelationKind.TABLE) {
+        if (relation.kind().isTable()) {
             return UPDATE | INSERT | DELETE;
         }
         var columns = writable(call, relation);
@@ -66,7 +66,7 @@ final class UpdatabilityFunctions {
         if (relation == null || column <= 0) {
             return false;
         }
-        if (relation.kind() == RelationKind.TABLE) {
+        if (relation.kind().isTable()) {
             return true;
         }
         var columns = writable(call, relation);

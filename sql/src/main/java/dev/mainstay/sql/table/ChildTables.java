@@ -1,0 +1,65 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.statemachine.mvcc.Keyspace;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+
+/// Finds the partition or inheritance child that holds a stored row, by the storage number in the
+/// row's key.
+final class ChildTables {
+    private ChildTables() {}
+
+    private record ByStorage(Map<Integer, Relation> tables) {}
+
+    /// Returns whether a key is that of one of the table's own rows, and not of a child's.
+    static boolean isOwn(Relation table, byte[] key) {
+        return key[0] != Keyspace.TABLE || storage(key) == table.storage();
+    }
+
+    static int storage(byte[] key) {
+        return ByteBuffer.wrap(key).getInt(1);
+    }
+
+    /// Throws 40001 if the row's table has been rewritten or detached within the statement.
+    static Relation holding(Relation parent, byte[] key, CatalogView catalog) {
+        var known =
+                (ByStorage)
+                        catalog.derived()
+                                .computeIfAbsent(
+                                        "children by storage of " + parent.oid(),
+                                        _ -> {
+                                            var tables = new HashMap<Integer, Relation>();
+                                            InheritanceTree.withAllDescendants(catalog, parent)
+                                                    .forEach(table ->
+                                                            tables.put(table.storage(), table));
+                                            return new ByStorage(tables);
+                                        });
+        var child = known.tables.get(storage(key));
+        if (child == null) {
+            throw CurrentTables.changed(parent);
+        }
+        return child;
+    }
+
+    /// Returns a child's rules. They are kept with the catalog state, as a plan keeps those of the
+    /// table that it names.
+    static Plan.RowRules rules(Relation child, Execution execution) {
+        var catalog = execution.catalog();
+        var name = "rules of " + child.oid();
+        boolean isOfCatalog = child.equals(catalog.relation(child.oid()));
+        if (isOfCatalog && catalog.derived().get(name) instanceof Plan.RowRules known) {
+            return known;
+        }
+        var rules = execution.env().engine().tableRules().of(child);
+        if (isOfCatalog) {
+            catalog.derived().put(name, rules);
+        }
+        return rules;
+    }
+}
