@@ -4,6 +4,7 @@ import java.sql.Blob;
 import java.time.*;
 import java.util.*;
 import org.hibernate.Hibernate;
+import org.hibernate.LockMode;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.JdbcTypeCode;
@@ -96,6 +97,7 @@ public class Library {
         var author = new Author();
         author.name = "Melville";
         session.persist(author);
+        session.persist(new Author());
         for (int n = 1; n <= 200; n++) {
             var book = new Book();
             book.author = author;
@@ -129,10 +131,10 @@ public class Library {
             second.beginTransaction();
             var stale = second.find(Book.class, 1L);
             first.find(Book.class, 1L, LockModeType.PESSIMISTIC_WRITE).pages = 1000;
+            first.find(Author.class, 1L, LockModeType.PESSIMISTIC_WRITE);
             var free =
-                    second.createQuery("from Book order by id", Book.class)
-                            .setLockMode(LockModeType.PESSIMISTIC_WRITE)
-                            .setHint("jakarta.persistence.lock.timeout", -2)
+                    second.createQuery("from Author order by id", Author.class)
+                            .setHibernateLockMode(LockMode.UPGRADE_SKIPLOCKED)
                             .setMaxResults(1);
             expect(2L, free.uniqueResult().id);
             first.getTransaction().commit();

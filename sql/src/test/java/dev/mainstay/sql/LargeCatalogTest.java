@@ -8,8 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// DDL does the same work beside few and many tables. Work is counted as the bytes that the session
-/// allocates. `-Dtables=40000` tries a larger catalog.
+/// DDL, and the questions that a migration asks after it, do the same work beside few and many
+/// tables. Work is counted as the bytes that the session allocates. `-Dtables=40000` tries a larger
+/// catalog.
 class LargeCatalogTest {
 
     private static final int TABLES = Integer.getInteger("tables", 500);
@@ -28,6 +29,22 @@ class LargeCatalogTest {
                             + " tables in schema z to public",
                     "drop table scratch; drop schema z cascade");
 
+    private static final List<String> QUESTIONS =
+            List.of(
+                    "select column_name, udt_name, column_default, identity_start from"
+                        + " information_schema.columns where table_name = 'asked' and table_schema"
+                        + " = 'public'",
+                    "select constraint_name from information_schema.table_constraints where"
+                            + " table_name = 'asked' and table_schema = 'public'",
+                    "select column_name from information_schema.key_column_usage where table_name ="
+                            + " 'asked'",
+                    "select 1 from information_schema.sequences where sequence_name ="
+                            + " 'asked_b_seq'",
+                    "select indexdef from pg_indexes where tablename = 'asked'",
+                    "select objid from pg_depend where refobjid = 'asked'::regclass",
+                    "select col_description(attrelid, attnum) from pg_attribute where attrelid ="
+                            + " 'asked'::regclass");
+
     private final MemoryServer server = new MemoryServer();
 
     @AfterEach
@@ -40,7 +57,12 @@ class LargeCatalogTest {
         try (var admin = server.connect();
                 var other = server.connect()) {
             admin.ask("create table small (id int primary key)");
+            admin.ask(
+                    "create table asked (id int generated always as identity primary key, b serial,"
+                        + " c int references small, d text, e date, f bool, g int, h int, i int, j"
+                        + " int)");
             long few = leastAllocated(admin, other);
+            var besideFew = QUESTIONS.stream().map(each -> afterDdl(admin, each)).toList();
             for (int i = 0; i < TABLES; i += 100) {
                 assertThat(
                                 admin.ask(
@@ -50,7 +72,22 @@ class LargeCatalogTest {
             }
             long many = leastAllocated(admin, other);
             assertThat(many).isLessThan(2 * few);
+            for (int i = 0; i < QUESTIONS.size(); i++) {
+                assertThat(afterDdl(admin, QUESTIONS.get(i)))
+                        .as(QUESTIONS.get(i))
+                        .isLessThan(besideFew.get(i) * 3 / 2);
+            }
         }
+    }
+
+    /// Returns what a question allocates in a new state of the catalog, once its classes are
+    /// loaded.
+    private static long afterDdl(Server.Connection admin, String question) {
+        admin.ask(question);
+        admin.ask("comment on column asked.b is 'changed'");
+        long before = HeapUser.allocatedByThread();
+        assertThat(admin.ask(question)).doesNotContain("!", "SELECT 0");
+        return HeapUser.allocatedByThread() - before;
     }
 
     /// The first run also loads classes and fills caches.

@@ -53,7 +53,13 @@ final class SystemTableEstimates {
                     "objoid",
                     "adrelid",
                     "seqrelid",
+                    "relname",
+                    "objid",
+                    "refobjid",
+                    "tgrelid",
                     "ev_class");
+
+    private static final Set<String> UNIQUE = Set.of("oid", "relname", "indexrelid", "seqrelid");
 
     private SystemTableEstimates() {}
 
@@ -80,9 +86,10 @@ final class SystemTableEstimates {
                 : KEYS.contains(column);
     }
 
+    /// Returns whether a value of this column is expected to select one row.
     static boolean isKey(Relation relation, int attribute) {
         return relation.oid() < Oids.FIRST_USER_OID
                 && attribute > 0
-                && relation.column(attribute).name().equals("oid");
+                && UNIQUE.contains(relation.column(attribute).name());
     }
 }

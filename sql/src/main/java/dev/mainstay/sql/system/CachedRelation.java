@@ -9,18 +9,24 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Caches the rows of a system relation that depends only on the catalog, while the catalog is
 /// unchanged and the [CacheBudget] has room.
 ///
-/// The first few scans that give a key bypass the cache, since computing only their rows is cheaper
-/// if the catalog changes again soon.
+/// A migration changes the catalog after every few queries, and computing all rows for each state
+/// would make it quadratic. So scans that pin a column bypass the cache, until together they have
+/// cost about as much as filling it.
 final class CachedRelation implements SystemScan.Table {
 
-    private static final int READERS_WITH_KEY = 8;
+    /// So many scans cost as much as filling the cache, if each visits all objects to compute the
+    /// rows of a few.
+    private static final int FILTERING_SCANS = 8;
+
+    private static final int ROWS_PER_RELATION = 4;
 
     /// What a row takes in the list of all rows, and in the indexes that readers ask for.
     private static final int INDEXED_ROW_BYTES = 160;
@@ -28,16 +34,20 @@ final class CachedRelation implements SystemScan.Table {
     private static final int MEASURED_OBJECTS_MAX = 10_000;
 
     private final String name;
+    private final Set<String> keys;
     private final SystemScan.Table source;
 
-    CachedRelation(String name, SystemScan.Table source) {
+    /// @param keys the columns by which the source finds rows without visiting other objects
+    CachedRelation(String name, SystemScan.Table source, String... keys) {
         this.name = name;
+        this.keys = Set.of(keys);
         this.source = source;
     }
 
     /// The cache entry for one catalog state.
     private static final class Entry {
-        final AtomicInteger readers = new AtomicInteger();
+        /// What the scans that bypassed the cache have cost, in visited relations.
+        final AtomicLong spent = new AtomicLong();
 
         /// Any reader that has computed the rows writes this field and the next.
         volatile CacheBudget.@Nullable Slot<Rows> rows;
@@ -72,10 +82,15 @@ final class CachedRelation implements SystemScan.Table {
         var known = entry.rows;
         var rows = known == null ? null : known.value();
         if (rows == null) {
-            if (entry.isTooLarge
-                    || (!request.pins().isEmpty()
-                            && entry.readers.incrementAndGet() <= READERS_WITH_KEY)) {
-                source.read(request);
+            int relations = request.catalog().relations().size();
+            if (entry.isTooLarge || (!request.pins().isEmpty() && entry.spent.get() < relations)) {
+                var computed = new ArrayList<@Nullable Object[]>();
+                source.read(new SystemScan(request.pins(), request.env(), computed::add));
+                entry.spent.addAndGet(
+                        hasKey(request)
+                                ? 1 + computed.size() / ROWS_PER_RELATION
+                                : relations / FILTERING_SCANS);
+                computed.forEach(request.rows());
                 return;
             }
             var all = new ArrayList<@Nullable Object[]>();
@@ -86,6 +101,18 @@ final class CachedRelation implements SystemScan.Table {
             entry.rows = CacheBudget.OF_CATALOGS.keep(rows, bytes);
         }
         found(rows, request).forEach(request.rows());
+    }
+
+    private boolean hasKey(SystemScan request) {
+        var relation = request.catalog().relation(BuiltInObjects.PG_CATALOG, name);
+        for (var pin : request.pins().entrySet()) {
+            if (relation != null
+                    && (pin.getValue() instanceof Long || pin.getValue() instanceof String)
+                    && keys.contains(relation.column(pin.getKey()).name())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static long bytes(List<@Nullable Object[]> rows) {
@@ -103,10 +130,7 @@ final class CachedRelation implements SystemScan.Table {
         var best = rows.all;
         for (var pin : request.pins().entrySet()) {
             var value = pin.getValue();
-            if (value == null) {
-                return List.of();
-            }
-            if (isKey(request, pin.getKey())) {
+            if (value != null && isKey(request, pin.getKey())) {
                 var found = rows.find(pin.getKey(), value);
                 best = found.size() < best.size() ? found : best;
             }

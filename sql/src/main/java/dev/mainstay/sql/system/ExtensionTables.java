@@ -17,12 +17,18 @@ final class ExtensionTables {
 
     /// Adds the `pg_depend` rows of the objects that belong to the extension `mainstay`.
     static void dependencies(SystemScan request) {
-        dependency(request, BuiltInObjects.CLASS_NAMESPACE, BuiltInObjects.HA);
-        for (var relation : request.catalog().relations()) {
-            if (relation.namespace() == BuiltInObjects.HA) {
-                dependency(request, BuiltInObjects.CLASS_RELATION, relation.oid());
-            }
+        if (!request.wants(5, Extensions.OWN.oid())) {
+            return;
         }
+        dependency(request, BuiltInObjects.CLASS_NAMESPACE, BuiltInObjects.HA);
+        RelationTables.each(
+                request,
+                2,
+                (relation, _) -> {
+                    if (relation.namespace() == BuiltInObjects.HA) {
+                        dependency(request, BuiltInObjects.CLASS_RELATION, relation.oid());
+                    }
+                });
         for (var function : BuiltInProcedures.all()) {
             if (function.namespace() == BuiltInObjects.HA) {
                 dependency(request, BuiltInObjects.CLASS_PROCEDURE, function.oid());
@@ -31,7 +37,7 @@ final class ExtensionTables {
     }
 
     private static void dependency(SystemScan request, int catalog, int object) {
-        if (request.wants(2, object) && request.wants(5, Extensions.OWN.oid())) {
+        if (request.wants(2, object)) {
             request.add(
                     new SystemRowBuilder(7)
                             .oid(catalog)

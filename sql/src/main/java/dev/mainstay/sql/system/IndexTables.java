@@ -80,6 +80,7 @@ final class IndexTables {
                 (relation, _) ->
                         relation.constraints().stream()
                                 .filter(constraint -> request.wants(1, constraint.oid()))
+                                .filter(constraint -> request.wants(2, constraint.name()))
                                 .forEach(constraint -> constraint(request, relation, constraint)));
         if (request.oid(8) == null || Objects.equals(request.oid(8), 0)) {
             for (var object : request.catalog().objects()) {

@@ -452,7 +452,8 @@ public final class ObjectDependencies {
 
     static void read(SystemScan request) {
         ExtensionTables.dependencies(request);
-        for (var edge : of(request.catalog())) {
+        var oid = request.oid(2) == null ? request.oid(5) : request.oid(2);
+        for (var edge : oid == null ? of(request.catalog()) : around(oid, request.catalog())) {
             var self = edge.dependent();
             var on = edge.on();
             if (request.wants(2, self.object()) && request.wants(5, on.object())) {

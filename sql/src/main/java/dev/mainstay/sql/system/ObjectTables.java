@@ -121,7 +121,8 @@ final class ObjectTables {
         } else {
             BuiltInComments.of(pinned).forEach(comment -> description(request, comment));
         }
-        for (var object : request.catalog().objects()) {
+        var catalog = request.catalog();
+        for (var object : pinned == null ? catalog.objects() : catalog.mentioning(pinned)) {
             if (object instanceof Comment comment && !isShared(comment)) {
                 description(request, comment);
             }

@@ -39,16 +39,24 @@ final class RelationTables {
             }
             return;
         }
-        var namespace = request.oid(NAMESPACE);
-        if (namespace != null && request.pins().get(NAME) instanceof String name) {
-            var relation = catalog.relation(namespace, name);
-            var table = relation == null ? catalog.tableOfIndex(namespace, name) : relation;
-            if (table != null) {
-                classes(request, table);
+        if (request.pins().get(NAME) instanceof String name) {
+            var namespace = request.oid(NAMESPACE);
+            if (namespace != null) {
+                classes(request, namespace, name);
+            } else {
+                catalog.namespaces().forEach(each -> classes(request, each.oid(), name));
             }
             return;
         }
         catalog.relations().forEach(relation -> classes(request, relation));
+    }
+
+    private static void classes(SystemScan request, int namespace, String name) {
+        var relation = request.catalog().relation(namespace, name);
+        var table = relation == null ? request.catalog().tableOfIndex(namespace, name) : relation;
+        if (table != null) {
+            classes(request, table);
+        }
     }
 
     private static void classes(SystemScan request, Relation relation) {

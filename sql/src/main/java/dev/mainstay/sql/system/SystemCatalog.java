@@ -52,18 +52,18 @@ public final class SystemCatalog implements SystemTables {
 
     private static Map<String, SystemScan.Table> tables() {
         var tables = new HashMap<String, SystemScan.Table>();
-        addCached(tables, "pg_class", RelationTables::classes);
-        addCached(tables, "pg_attribute", AttributeTable::read);
-        addCached(tables, "pg_attrdef", RelationTables::defaults);
-        addCached(tables, "pg_rewrite", RelationTables::rules);
+        addCached(tables, "pg_class", RelationTables::classes, "oid", "relname");
+        addCached(tables, "pg_attribute", AttributeTable::read, "attrelid");
+        addCached(tables, "pg_attrdef", RelationTables::defaults, "adrelid");
+        addCached(tables, "pg_rewrite", RelationTables::rules, "ev_class");
         tables.put("pg_sequence", RelationTables::sequences);
-        addCached(tables, "pg_index", IndexTables::indexes);
-        addCached(tables, "pg_constraint", IndexTables::constraints);
-        addCached(tables, "pg_trigger", TriggerRows::read);
+        addCached(tables, "pg_index", IndexTables::indexes, "indexrelid", "indrelid");
+        addCached(tables, "pg_constraint", IndexTables::constraints, "conrelid");
+        addCached(tables, "pg_trigger", TriggerRows::read, "tgrelid");
         addCached(tables, "pg_policy", PolicyRows::read);
         addCached(tables, "pg_inherits", InheritanceTables::links);
         tables.put("pg_partitioned_table", InheritanceTables::keys);
-        addCached(tables, "pg_type", TypeTables::types);
+        addCached(tables, "pg_type", TypeTables::types, "oid");
         addCached(tables, "pg_enum", TypeTables::labels);
         addCached(tables, "pg_namespace", ObjectTables::namespaces);
         tables.put("pg_collation", CollationRows::read);
@@ -71,11 +71,11 @@ public final class SystemCatalog implements SystemTables {
         tables.put("pg_auth_members", ObjectTables::members);
         tables.put("pg_database", ObjectTables::databases);
         tables.put("pg_tablespace", ObjectTables::tablespaces);
-        addCached(tables, "pg_description", ObjectTables::descriptions);
+        addCached(tables, "pg_description", ObjectTables::descriptions, "objoid");
         tables.put("pg_shdescription", ObjectTables::sharedDescriptions);
         tables.put("pg_db_role_setting", ObjectTables::settings);
         tables.put("pg_default_acl", ObjectTables::defaultGrants);
-        addCached(tables, "pg_depend", ObjectDependencies::read);
+        addCached(tables, "pg_depend", ObjectDependencies::read, "objid", "refobjid");
         tables.put("pg_init_privs", ExtensionTables::initialPrivileges);
         tables.put("pg_extension", ExtensionTables::installed);
         tables.put("pg_available_extensions", ExtensionTables::available);
@@ -134,8 +134,11 @@ public final class SystemCatalog implements SystemTables {
     }
 
     private static void addCached(
-            Map<String, SystemScan.Table> tables, String name, SystemScan.Table source) {
-        tables.put(name, new CachedRelation(name, source));
+            Map<String, SystemScan.Table> tables,
+            String name,
+            SystemScan.Table source,
+            String... keys) {
+        tables.put(name, new CachedRelation(name, source, keys));
     }
 
     private static void seed(

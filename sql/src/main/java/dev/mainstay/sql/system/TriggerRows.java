@@ -16,13 +16,10 @@ final class TriggerRows {
     private TriggerRows() {}
 
     static void read(SystemScan request) {
-        for (var relation : request.catalog().relations()) {
-            if (request.wants(2, relation.oid())) {
-                for (var trigger : relation.triggers()) {
-                    add(request, relation, trigger);
-                }
-            }
-        }
+        RelationTables.each(
+                request,
+                2,
+                (relation, _) -> relation.triggers().forEach(each -> add(request, relation, each)));
     }
 
     private static void add(SystemScan request, Relation relation, Trigger trigger) {

@@ -109,9 +109,9 @@ FROM pg_attribute a
         (SELECT CASE WHEN t.typtype = 'd' THEN t.typtypmod ELSE a.atttypmod END AS typmod) m
     LEFT JOIN pg_collation co ON a.attcollation = co.oid AND co.collname <> 'default'
     LEFT JOIN pg_namespace nco ON co.collnamespace = nco.oid
-    LEFT JOIN pg_depend dep ON dep.refclassid = 1259 AND dep.refobjid = c.oid
-        AND dep.refobjsubid = a.attnum AND dep.deptype = 'i' AND dep.classid = 1259
-    LEFT JOIN pg_sequence seq ON seq.seqrelid = dep.objid
+    LEFT JOIN pg_sequence seq ON seq.seqrelid = CASE WHEN a.attidentity <> '' THEN
+        (SELECT dep.objid FROM pg_depend dep WHERE dep.refclassid = 1259 AND dep.refobjid = c.oid
+            AND dep.refobjsubid = a.attnum AND dep.deptype = 'i' AND dep.classid = 1259) END
 WHERE a.attnum > 0 AND NOT a.attisdropped AND c.relkind IN ('r', 'v', 'f', 'p')
     AND NOT pg_is_other_temp_schema(nc.oid)
     AND (pg_has_role(c.relowner, 'USAGE')

@@ -8,6 +8,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -57,7 +58,11 @@ final class SystemRows implements Rows {
                     scan.pins().get(i).attribute(),
                     pins[i].value(Evaluator.NO_ROW, Evaluator.NO_ROW));
         }
-        var begun = execution.env().engine().systemTables().rows(scan.relation(), values);
+        // An outer join often pins a null, which no row equals.
+        Iterator<@Nullable Object[]> begun =
+                values.containsValue(null)
+                        ? Collections.emptyIterator()
+                        : execution.env().engine().systemTables().rows(scan.relation(), values);
         source = begun;
         return begun;
     }
