@@ -1,5 +1,6 @@
 package dev.mainstay.sql;
 
+import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
@@ -9,9 +10,13 @@ import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.TableAccess;
+import dev.mainstay.sql.execute.node.Executor;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.plan.Planner;
 import dev.mainstay.sql.plan.RowRuleReader;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.policy.PolicyRewrite;
+import dev.mainstay.sql.policy.VisibleRows;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.service.DomainConstraints;
@@ -27,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// Analyzes the SQL text stored in catalog descriptors: defaults, checks, index expressions and
 /// trigger conditions. One instance per session.
 final class DescriptorAnalyzer implements TableRules, DomainConstraints {
+
+    private static final long POLICY_MEMORY = 4 << 20;
 
     private final Env env;
     private final TableAccess tables;
@@ -86,6 +93,28 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
                         condition,
                         new Execution(env, null, tables, new @Nullable Object[0], memory));
         return row -> test.isTrue(row, Evaluator.NO_ROW);
+    }
+
+    @Override
+    public @Nullable Predicate<@Nullable Object[]> visibleRows(Relation latest, Relation past) {
+        var policies = new PolicyRewrite(env);
+        var conditions = policies.readConditions(latest, past);
+        if (conditions == null) {
+            return null;
+        }
+        AccessControl.check(
+                env.catalog(), env.session().backend().currentRole(), policies.accesses());
+        var plan =
+                Planner.plan(
+                        VisibleRows.query(conditions, past), new SessionPlanContext(env, tables));
+        var transaction = env.session().current().transaction();
+        return row -> {
+            var memory = new StatementMemory(POLICY_MEMORY, Runtime.getRuntime().maxMemory() / 8);
+            try (var execution = new Execution(env, transaction, tables, row, memory);
+                    var rows = Executor.open(plan, execution)) {
+                return rows.next() != null;
+            }
+        };
     }
 
     private static Expr slots(Expr expression, int whole) {

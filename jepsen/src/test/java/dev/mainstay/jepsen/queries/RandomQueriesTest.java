@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /// | `queries.seed` | the seed of the first round; each further round takes the next number |
 /// | `queries.rounds`, `queries.seconds` | the run ends when either is reached |
 /// | `queries.shrink` | the seconds that may be spent on making a finding small |
+/// | `queries.policies` | `true` runs only the rounds about row level security |
 /// | `sql.port`, `postgres.port`, `postgres.database` | servers that run already |
 ///
 /// Each finding is printed at once. At the end, all are written to `target/query-findings.sql`, and
@@ -61,15 +62,20 @@ class RandomQueriesTest {
     private static void compare(Servers servers, long first, int rounds, Duration limit)
             throws IOException {
         var shrinkTime = Duration.ofSeconds(Integer.getInteger("queries.shrink", 20));
+        boolean arePoliciesAlone = Boolean.getBoolean("queries.policies");
         var tally = new Tally();
         var findings = new ArrayList<String>();
         long deadline = System.nanoTime() + limit.toNanos();
         long seed = first;
         System.out.println("first seed: " + first);
         do {
-            var finding = new Round(seed++, servers, tally, shrinkTime).run();
-            finding.ifPresent(findings::add);
-            finding.ifPresent(System.out::println);
+            var found = new PolicyRound(seed, servers).run();
+            if (found.isEmpty() && !arePoliciesAlone) {
+                found = new Round(seed, servers, tally, shrinkTime).run();
+            }
+            seed++;
+            found.ifPresent(findings::add);
+            found.ifPresent(System.out::println);
         } while (seed - first < rounds
                 && System.nanoTime() - deadline < 0
                 && findings.size() < MAX_FINDINGS);
@@ -77,6 +83,8 @@ class RandomQueriesTest {
         Files.writeString(Path.of("target", "query-findings.sql"), String.join("\n", findings));
         Files.writeString(Path.of("target", "query-errors.sql"), tally.tolerated());
         assertThat(findings).isEmpty();
-        assertThat(tally.shareOfQueriesWithRows()).isGreaterThan(0.4);
+        if (!arePoliciesAlone) {
+            assertThat(tally.shareOfQueriesWithRows()).isGreaterThan(0.4);
+        }
     }
 }

@@ -168,6 +168,11 @@ final class Servers implements AutoCloseable {
         return isOpen ? Verdict.OPEN : Verdict.DIFFERENT;
     }
 
+    /// Runs a statement that only Mainstay understands.
+    Answer askMainstay(String sql) {
+        return run(mainstay, Statement.command(sql));
+    }
+
     static String state(Answer answer) {
         return answer.error().getOrDefault('C', "");
     }

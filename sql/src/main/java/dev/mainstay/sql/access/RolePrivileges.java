@@ -19,7 +19,9 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The privileges of one role: its own, PUBLIC's, and those it inherits from other roles.
@@ -54,21 +56,24 @@ public final class RolePrivileges {
         if (known != null && !known.inherits()) {
             return;
         }
-        for (var m : memberships()) {
-            if (m.member() == member) {
-                addWithGroups(m.role());
-            }
+        for (var m : membershipsOf(member)) {
+            addWithGroups(m.role());
         }
     }
 
     /// Returns all memberships, cached for each catalog state because every statement checks
     /// privileges.
-    private List<RoleMembership> memberships() {
+    private Memberships memberships() {
         var kept = catalog.derived().computeIfAbsent("memberships", _ -> Memberships.in(catalog));
-        return ((Memberships) kept).all;
+        return (Memberships) kept;
     }
 
-    private record Memberships(List<RoleMembership> all) {
+    private List<RoleMembership> membershipsOf(int member) {
+        return memberships().byMember.getOrDefault(member, List.of());
+    }
+
+    private record Memberships(
+            List<RoleMembership> all, Map<Integer, List<RoleMembership>> byMember) {
 
         static Memberships in(CatalogView catalog) {
             var all = new CheckedList<RoleMembership>();
@@ -82,7 +87,9 @@ public final class RolePrivileges {
                 int owner = database.owner();
                 all.add(new RoleMembership(BuiltInObjects.DATABASE_OWNER, owner, owner, false));
             }
-            return new Memberships(List.copyOf(all));
+            return new Memberships(
+                    List.copyOf(all),
+                    all.stream().collect(Collectors.groupingBy(RoleMembership::member)));
         }
     }
 
@@ -101,8 +108,8 @@ public final class RolePrivileges {
         if (member == group) {
             return true;
         }
-        for (var m : memberships()) {
-            if (m.member() == member && seen.add(m.role()) && leadsTo(m.role(), group, seen)) {
+        for (var m : membershipsOf(member)) {
+            if (seen.add(m.role()) && leadsTo(m.role(), group, seen)) {
                 return true;
             }
         }
@@ -114,7 +121,7 @@ public final class RolePrivileges {
         if (role.isSuperuser()) {
             return true;
         }
-        for (var m : memberships()) {
+        for (var m : memberships().all) {
             if (m.role() == other && m.isAdmin() && canSetRole(m.member())) {
                 return true;
             }

@@ -108,9 +108,18 @@ final class MergeAnalyzer {
             QueryScope scope, TargetTables.WriteTarget table, MergeWhenClause when) {
         scope.query.targets = new ArrayList<>();
         return switch (when.commandType()) {
-            case INSERT ->
-                    InsertAnalyzer.ofMerge(
-                            scope, table, when.targetList(), when.values(), when.override());
+            case INSERT -> {
+                var written = scope.query.writtenColumns;
+                var updated = List.copyOf(written);
+                written.clear();
+                var values =
+                        InsertAnalyzer.ofMerge(
+                                scope, table, when.targetList(), when.values(), when.override());
+                scope.query.mergeInsertedColumns.addAll(written);
+                written.clear();
+                written.addAll(updated);
+                yield values;
+            }
             case UPDATE -> {
                 scope.query.command = Command.UPDATE;
                 scope.query.targets = UpdateAnalyzer.assignments(scope, table, when.targetList());

@@ -298,7 +298,12 @@ public final class PastCatalog {
 
     /// Returns the descriptor that an object had when it was dropped.
     private CatalogObject last(CatalogObject dropped) {
-        var key = CatalogKeys.stored(today.databaseOid(), dropped.key());
+        return last(view, today.databaseOid(), dropped);
+    }
+
+    /// Does the same for any reader of the store's history.
+    public static CatalogObject last(ReadView view, int database, CatalogObject dropped) {
+        var key = CatalogKeys.stored(database, dropped.key());
         // The view still has an object that the running transaction has dropped.
         var version = view.get(key);
         if (version == null) {

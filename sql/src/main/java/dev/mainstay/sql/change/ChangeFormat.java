@@ -13,6 +13,7 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Formats the rows of one version of a table for `ha.changes`: values as text, in the same form
@@ -64,23 +65,38 @@ final class ChangeFormat {
         return PgArray.of(Types.get(Oids.TEXT), texts);
     }
 
+    Relation table() {
+        return layout.table();
+    }
+
     /// Returns a row's values in the order of [#columns], or null for no row. Also returns null if
     /// a large value is gone, because the table has been dropped or truncated since.
-    @Nullable PgArray values(Key rowKey, @Nullable Version row, LargeValue.Chunks chunks) {
+    ///
+    /// @param visible the test of row level security, or null. A hidden row counts as no row
+    @Nullable PgArray values(
+            Key rowKey,
+            @Nullable Version row,
+            LargeValue.Chunks chunks,
+            @Nullable Predicate<@Nullable Object[]> visible) {
         if (row == null) {
             return null;
         }
         @Nullable Object[] all = new @Nullable Object[layout.codec().columns()];
         layout.codec().decodeAll(rowKey.bytes(), row.value(), 0, all, chunks);
-        @Nullable Object[] shown = new @Nullable Object[numbers.length];
-        for (int i = 0; i < shown.length; i++) {
-            var value = all[numbers[i] - 1];
-            if (value instanceof LargeValue large) {
-                value = large.find();
-                if (value == null) {
+        for (int number : numbers) {
+            if (all[number - 1] instanceof LargeValue large) {
+                all[number - 1] = large.find();
+                if (all[number - 1] == null) {
                     return null;
                 }
             }
+        }
+        if (visible != null && !visible.test(all)) {
+            return null;
+        }
+        @Nullable Object[] shown = new @Nullable Object[numbers.length];
+        for (int i = 0; i < shown.length; i++) {
+            var value = all[numbers[i] - 1];
             var type = layout.types().get(numbers[i] - 1);
             shown[i] = value == null ? null : type.codec().format(value, formats);
         }

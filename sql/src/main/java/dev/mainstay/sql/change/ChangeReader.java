@@ -49,13 +49,18 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         if (after == null) {
             var transaction = env.session().current().transaction();
             history = new HistoryReader(transaction.snapshots().lsn());
-            wanted = new TableFilter(env, present, request.tables());
+            wanted = new TableFilter(env, tables.transactions.store(), present, request.tables());
             first = new InitialSnapshot(transaction, forms(), wanted, present, history.lsn());
             return;
         }
         history = new HistoryReader(after);
         try (var view = tables.transactions.store().open()) {
-            wanted = new TableFilter(env, catalogAtBegin(view), request.tables());
+            wanted =
+                    new TableFilter(
+                            env,
+                            tables.transactions.store(),
+                            catalogAtBegin(view),
+                            request.tables());
         }
     }
 

@@ -24,6 +24,8 @@ final class InitialSnapshot {
 
     private final Transaction transaction;
     private final TablesByStorage forms;
+    private final TableFilter wanted;
+    private final CatalogView now;
     private final ChangeSet moment;
     private final ArrayDeque<Relation> tables = new ArrayDeque<>();
 
@@ -43,6 +45,8 @@ final class InitialSnapshot {
             long lsn) {
         this.transaction = transaction;
         this.forms = forms;
+        this.wanted = wanted;
+        this.now = now;
         moment = new ChangeSet(0, lsn, 0, NOBODY, List.of(), false);
         now.relations().stream()
                 .filter(table -> wanted.has(table, now))
@@ -74,13 +78,18 @@ final class InitialSnapshot {
     private long rows(
             ChangeFormat form, byte[] from, byte[] end, long bytesMax, Consumer<Object> to) {
         long room = bytesMax;
+        var visible = wanted.visibleRows(form.table(), now);
         try (var rows = transaction.scanCommitted(from, end)) {
             while (room > 0 && rows.next()) {
                 var value =
                         Arrays.copyOfRange(rows.value(), rows.valueOffset(), rows.value().length);
                 var key = Key.copyOf(rows.key());
-                var row = form.values(key, Version.ofSql(rows.revision(), value), this::chunk);
-                to.accept(ChangeRow.of(moment, "INSERT", form, null, row));
+                var row =
+                        form.values(
+                                key, Version.ofSql(rows.revision(), value), this::chunk, visible);
+                if (row != null || visible == null) {
+                    to.accept(ChangeRow.of(moment, "INSERT", form, null, row));
+                }
                 room -= value.length + chunkBytes + TransactionRows.ROW_BYTES;
                 chunkBytes = 0;
                 next = key.successor().bytes();

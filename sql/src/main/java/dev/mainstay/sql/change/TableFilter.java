@@ -2,10 +2,11 @@ package dev.mainstay.sql.change;
 
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.access.RolePrivileges;
-import dev.mainstay.sql.access.TablePolicies;
 import dev.mainstay.sql.analyze.RegTypeNames;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.PastCatalog;
+import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -13,12 +14,14 @@ import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.row.EtcdRows;
+import dev.mainstay.sql.txn.ReplicatedStore;
 import dev.mainstay.sql.type.Oids;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Selects the tables whose changes a reader gets: those that have one of the given names at the
@@ -34,14 +37,23 @@ final class TableFilter {
         }
     }
 
+    private final Env env;
+    private final ReplicatedStore store;
     private final CatalogView present;
     private final int user;
     private final @Nullable Set<Name> names;
     private final Map<Integer, Boolean> readable = new HashMap<>();
 
+    /// The policies for the version of each table that was read last.
+    private final Map<Integer, Policies> policies = new HashMap<>();
+
+    private record Policies(long version, @Nullable Predicate<@Nullable Object[]> test) {}
+
     /// @param past the catalog at the reader's starting LSN, for tables that have been dropped
     ///   since
-    TableFilter(Env env, CatalogView past, @Nullable List<String> tables) {
+    TableFilter(Env env, ReplicatedStore store, CatalogView past, @Nullable List<String> tables) {
+        this.env = env;
+        this.store = store;
         present = env.catalog();
         user = env.session().backend().currentRole();
         Set<Name> given = null;
@@ -100,6 +112,39 @@ final class TableFilter {
                 && readable.computeIfAbsent(table.oid(), _ -> mayRead(table, then));
     }
 
+    /// Returns the test that today's row level security puts on the rows of a version of a table,
+    /// or null if the user may read all rows.
+    @Nullable Predicate<@Nullable Object[]> visibleRows(Relation table, CatalogView then) {
+        var known = policies.get(table.oid());
+        if (known == null || known.version != table.version()) {
+            var latest = latest(table);
+            var test =
+                    latest.rowSecurity().isEnabled()
+                            ? env.engine()
+                                    .tableRules()
+                                    .visibleRows(
+                                            latest,
+                                            PastTable.of(table, then, present, _ -> false)
+                                                    .descriptor())
+                            : null;
+            known = new Policies(table.version(), test);
+            policies.put(table.oid(), known);
+        }
+        return known.test;
+    }
+
+    /// The statement's catalog lacks a dropped table, and the DDL that committed while the call
+    /// waited. For such a table the store has the last descriptor.
+    private Relation latest(Relation table) {
+        var today = present.relation(table.oid());
+        if (today != null && today.version() >= table.version()) {
+            return today;
+        }
+        try (var view = store.open()) {
+            return (Relation) PastCatalog.last(view, present.databaseOid(), table);
+        }
+    }
+
     /// Checks SELECT by the current privileges, or for a dropped table by those at the time of the
     /// change.
     private boolean mayRead(Relation table, CatalogView then) {
@@ -109,9 +154,7 @@ final class TableFilter {
         }
         var today = present.relation(table.oid());
         var catalog = today == null ? then : present;
-        if (TablePolicies.isActive(present, user, today == null ? table : today)) {
-            return false;
-        }
+
         var schema = catalog.namespace(table.namespace());
         return new RolePrivileges(catalog, role)
                         .has(

@@ -123,13 +123,21 @@ final class TransactionRows implements HistoryReader.Visitor {
         bytes += ROW_BYTES + (old == null ? 0 : old.value().length);
         bytes += now == null ? 0 : now.value().length;
         LargeValue.Chunks chunks = chunk -> chunk(view, chunk, table);
-        to.accept(
-                ChangeRow.of(
-                        part,
-                        operation,
-                        table,
-                        table.values(key, old, chunks),
-                        table.values(key, now, chunks)));
+        var visible = wanted.visibleRows(table.table(), then);
+        var oldValues = table.values(key, old, chunks, visible);
+        var newValues = table.values(key, now, chunks, visible);
+        if (visible == null || (oldValues != null && newValues != null)) {
+            to.accept(ChangeRow.of(part, operation, table, oldValues, newValues));
+        } else if (oldValues != null || newValues != null) {
+            // A row that enters or leaves what the policies show is inserted or deleted.
+            to.accept(
+                    ChangeRow.of(
+                            part,
+                            oldValues == null ? "INSERT" : "DELETE",
+                            table,
+                            oldValues,
+                            newValues));
+        }
     }
 
     /// Reads a chunk of a large value, even if the chunk has been deleted since.

@@ -65,6 +65,17 @@ public final class PolicyRewrite {
         var _ = apply(query, 0);
     }
 
+    /// Returns the conditions under which the current role may read the rows of an earlier version
+    /// of a table, or null if the role is not restricted.
+    ///
+    /// @param latest today's descriptor, or the last one of a dropped table
+    public @Nullable List<Expr> readConditions(Relation latest, Relation past) {
+        var policies = choose(latest, 0);
+        return policies == null
+                ? null
+                : new Guard(latest, past, policies, 0).filters(PolicyCommand.SELECT);
+    }
+
     private List<TableUse> apply(Query query, int asOwnerOf) {
         return TableUses.of(
                 query,
@@ -82,7 +93,7 @@ public final class PolicyRewrite {
         }
         var catalog = entry.past() == null ? env.catalog() : entry.past().catalog();
         var latest = PastCatalog.latest(catalog, table);
-        var policies = latest.rowSecurity().isEnabled() ? choose(latest, use) : null;
+        var policies = latest.rowSecurity().isEnabled() ? choose(latest, use.asOwnerOf()) : null;
         List<Expr> conditions = List.of();
         if (policies != null) {
             var guard =
@@ -97,8 +108,8 @@ public final class PolicyRewrite {
         query.range.set(number - 1, entry.withPolicies(conditions));
     }
 
-    private @Nullable List<Policy> choose(Relation table, TableUse use) {
-        var view = use.asOwnerOf() == 0 ? null : env.catalog().relation(use.asOwnerOf());
+    private @Nullable List<Policy> choose(Relation table, int asOwnerOf) {
+        var view = asOwnerOf == 0 ? null : env.catalog().relation(asOwnerOf);
         int viewOwner = view == null ? 0 : view.owner();
         var outcome = Outcome.of(table, viewOwner, env);
         if (choices.stream()

@@ -1,6 +1,6 @@
 /// Row level security in queries. [PolicyRewrite] adds the policies to an analyzed query,
 /// [PolicyChoices] says for which roles the resulting plan is right, and [PastPolicies] decides
-/// whether today's policies can guard a table of the past.
+/// whether today's policies can guard a table of the past. [VisibleRows] serves `ha.changes`.
 @NullMarked
 package dev.mainstay.sql.policy;
 

@@ -86,6 +86,9 @@ public final class Query {
     /// The columns that INSERT or UPDATE assigns explicitly, without those that only get defaults.
     public final Set<Integer> writtenColumns = new LinkedHashSet<>();
 
+    /// The columns that the INSERT clauses of MERGE assign; [#writtenColumns] has those of UPDATE.
+    public final Set<Integer> mergeInsertedColumns = new LinkedHashSet<>();
+
     /// The columns that ON CONFLICT reads to find a conflicting row.
     public final Set<Integer> arbiterColumns = new LinkedHashSet<>();
 

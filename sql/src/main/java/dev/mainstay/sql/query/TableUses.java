@@ -183,6 +183,10 @@ public final class TableUses {
         if (isUpsert) {
             add(table.relation(), owner, "w", Set.of(), updated);
         }
+        if (query.mergeActions.stream()
+                .anyMatch(action -> action.command() == Query.Command.INSERT)) {
+            add(table.relation(), owner, "a", Set.of(), query.mergeInsertedColumns);
+        }
     }
 
     private void add(
@@ -213,7 +217,8 @@ public final class TableUses {
         var letters = new StringBuilder();
         for (var action : query.mergeActions) {
             switch (action.command()) {
-                case INSERT -> letters.append('a');
+                // INSERT is a use of its own, because it has other columns.
+                case INSERT -> {}
                 case UPDATE -> letters.append('w');
                 case DELETE -> letters.append('d');
                 case SELECT, MERGE -> letters.append('r');

@@ -27,6 +27,12 @@ public interface TableRules {
     /// stored row.
     Predicate<@Nullable Object[]> rowFilter(CatalogView catalog, Relation table, String sql);
 
+    /// Compiles the policies that decide which rows of an earlier version of a table the current
+    /// role may read. Returns null if the role is not restricted.
+    ///
+    /// @param latest today's descriptor, or the last one of a dropped table
+    @Nullable Predicate<@Nullable Object[]> visibleRows(Relation latest, Relation past);
+
     /// Returns a column's default expression, or null if it has none.
     @Nullable Expr defaultOf(Relation table, int column);
 }

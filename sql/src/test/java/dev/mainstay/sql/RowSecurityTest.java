@@ -1,0 +1,191 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.service.OneNodeCluster;
+import dev.mainstay.sql.session.Engine;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Row level security where PostgreSQL is no judge: the past, `ha.changes`, and shared plans.
+class RowSecurityTest {
+
+    private static final String NOT_APPLICABLE =
+            "! 42501 row-level security policies of table \"t\" cannot be applied to its past";
+
+    /// The different plans that the engine has handed out.
+    private final Set<Object> plans = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private final TransactionManager transactions = new MemoryReplica().newDatabase();
+    private final Sessions sessions =
+            new Sessions(
+                    transactions,
+                    new CatalogStore(),
+                    recording(new SqlEngine(transactions, new OneNodeCluster())),
+                    0,
+                    10);
+    private final TextClient client = new TextClient();
+    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
+
+    /// The position at which `t` had its first rows and no policy.
+    private String then = "";
+
+    private Engine recording(Engine engine) {
+        InvocationHandler handler =
+                (_, method, arguments) -> {
+                    try {
+                        var result = method.invoke(engine, arguments);
+                        if (result instanceof Engine.Prepared) {
+                            plans.add(result);
+                        }
+                        return result;
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                };
+        return (Engine)
+                Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {Engine.class}, handler);
+    }
+
+    @BeforeEach
+    void createTable() {
+        run(
+                "create role ann; create table t (k int primary key, tenant int); grant all on t to"
+                        + " public");
+        run("insert into t values (1, 1), (2, 2), (3, 1)");
+        then = "'" + ask("select ha.snapshot_lsn()") + "'";
+        run("alter table t enable row level security");
+    }
+
+    @AfterEach
+    void close() {
+        session.close();
+        sessions.close();
+    }
+
+    private String ask(String sql) {
+        return client.ask(session, sql).replaceAll("(?m)^(SELECT \\d+|SET|RESET)\n", "").strip();
+    }
+
+    private void run(String sql) {
+        assertThat(ask(sql)).as(sql).doesNotContain("! ");
+    }
+
+    private String askAsAnn(String sql) {
+        run("set role ann");
+        var answer = ask(sql);
+        run("reset role");
+        return answer;
+    }
+
+    private String keysByClause() {
+        return askAsAnn("select k from t for system_time as of " + then);
+    }
+
+    private String keysBySetting() {
+        run("set ha.as_of = " + then);
+        var answer = askAsAnn("select k from t");
+        run("reset ha.as_of");
+        return answer;
+    }
+
+    private String changes() {
+        return askAsAnn(
+                "select operation, old_values, new_values from ha.changes(%s) where operation is not null"
+                        .formatted(then));
+    }
+
+    @Test
+    void todaysPolicies_guardThePastOfARenamedColumn() {
+        assertThat(keysByClause()).isEmpty();
+        run("alter table t rename tenant to org; alter table t rename k to tenant");
+        run("create policy p on t using (org = 1); delete from t");
+
+        assertThat(keysByClause()).isEqualTo("1\n3");
+        assertThat(keysBySetting()).isEqualTo("1\n3");
+    }
+
+    @Test
+    void aPolicyOnANewerColumn_refusesThePast() {
+        run(
+                "alter table t drop tenant, add tenant int default 1; create policy p on t using"
+                        + " (tenant = 1)");
+
+        assertThat(keysByClause()).isEqualTo(NOT_APPLICABLE);
+        assertThat(keysBySetting()).isEqualTo(NOT_APPLICABLE);
+    }
+
+    @Test
+    void aPolicysSubquery_neverReadsThePast() {
+        run("create table member as select 2 as tenant; grant select on member to ann");
+        run("create policy p on t using (tenant in (table member))");
+        then = "'" + ask("select ha.snapshot_lsn()") + "'";
+        run("update member set tenant = 1");
+
+        assertThat(keysByClause()).isEqualTo("1\n3");
+        assertThat(keysBySetting()).isEqualTo(NOT_APPLICABLE);
+    }
+
+    @Test
+    void theLastPolicies_guardADroppedTable() {
+        run("insert into t values (4, 1), (5, 2); grant pg_read_all_data to ann");
+        run("create policy p on t using (tenant = 2)");
+        run("drop table t");
+
+        assertThat(keysByClause()).isEqualTo("2");
+        assertThat(keysBySetting()).isEqualTo("2");
+        assertThat(changes()).isEqualTo("INSERT||{5,2}\nDROP||");
+    }
+
+    @Test
+    void changes_showRowsAsTheyEnterAndLeaveThePolicy() {
+        run("update t set tenant = 3 - tenant where k < 3");
+        run("update t set tenant = tenant");
+        run("delete from t where k < 3");
+        run("create policy p on t using (tenant = 1)");
+
+        assertThat(changes().lines())
+                .containsExactly(
+                        "DELETE|{1,1}|",
+                        "INSERT||{2,1}",
+                        "UPDATE|{2,1}|{2,1}",
+                        "UPDATE|{3,1}|{3,1}",
+                        "DELETE|{2,1}|");
+        run("set row_security = off");
+        assertThat(changes()).startsWith("! 42501 query would be affected");
+    }
+
+    @Test
+    void rolesWithTheSamePolicies_shareOnePlanThatUsesTheIndex() {
+        run(
+                "insert into t select i, i % 100 from generate_series(4, 2000) i; create index on t"
+                        + " (tenant); analyze t");
+        run("create policy p on t using (tenant = current_setting('app.tenant')::int)");
+        run("create role bob; create role eve; set app.tenant = 7");
+
+        plans.clear();
+        for (var role : List.of("ann", "postgres", "bob", "eve", "postgres", "ann")) {
+            run("set role " + role);
+            assertThat(ask("select count(*) from t"))
+                    .isEqualTo(role.equals("postgres") ? "2000" : "20");
+        }
+
+        assertThat(plans).hasSize(2);
+        assertThat(ask("explain table t")).contains("Index Cond: (tenant =");
+    }
+}
