@@ -229,15 +229,20 @@ final class ExpressionCollations {
         }
         var collator = collator(children, input);
         boolean depends =
-                builtIn == null
-                        ? input.usable() != 0 && !collator.equals(collations.ofDatabase())
+                builtIn == null ? mattersToUserCode(call, input, collator)
                         : isExtreme
                                 ? !collator.isC()
                                 : CollatedFunctions.depends(builtIn, collator);
         return depends ? marked(call, input, collator) : call;
     }
 
-    private static boolean isExtreme(Procedure function) {
+    /// A routine's variables have the default collation unless its call is marked. A user's aggregate or
+/// operator may instead call a built-in function, which has "C" unless the call is marked.
+private boolean mattersToUserCode(Expr call, DerivedCollation input, Collator collator) {
+ return (input.usable() != 0 && !collator.equals(collations.ofDatabase())) || (!(call instanceof Expr.FunctionCall) && !collator.isC());
+}
+
+private static boolean isExtreme(Procedure function) {
         return function.kind() == RoutineKind.AGGREGATE
                 && (function.name().equals("min")
                         || function.name().equals("max")

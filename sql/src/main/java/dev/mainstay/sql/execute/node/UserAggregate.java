@@ -1,4 +1,5 @@
 package dev.mainstay.sql.execute.node;
+import dev.mainstay.sql.function.CollatedFunctions;
 
 import dev.mainstay.sql.catalog.AggregateDefinition.Implementation;
 import dev.mainstay.sql.catalog.CatalogView;
@@ -40,7 +41,7 @@ final class UserAggregate implements Aggregate {
     private record Support(Procedure procedure, CallSite site) {
         @Nullable Object call(@Nullable Object[] arguments) {
             Interrupts.check();
-            return switch (procedure.implementation()) {
+            return switch (CollatedFunctions.implementation(procedure, site.collator())) {
                 case Fn.One f -> f.call(site, arguments[0]);
                 case Fn.Two f -> f.call(site, arguments[0], arguments[1]);
                 case Fn.Many f -> f.call(site, arguments);
@@ -73,15 +74,15 @@ final class UserAggregate implements Aggregate {
         all.addFirst(state);
         transition =
                 Objects.requireNonNull(
-                        support(implementation.transition(), new CallSite(env, all, state)));
-        inverse = support(implementation.inverse(), new CallSite(env, all, state));
+                        support(implementation.transition(), new CallSite(env, all, state), call));
+        inverse = support(implementation.inverse(), new CallSite(env, all, state), call);
         finalFunction =
                 support(
                         implementation.finalFunction(),
                         new CallSite(
                                 env,
                                 implementation.isFinalExtra() ? all : List.of(state),
-                                call.resultType()));
+                                call.resultType()), call);
         var text = implementation.initial();
         initial = text == null ? null : state.codec().parse(text, -1, env.formats());
         builtIn =
@@ -91,7 +92,8 @@ final class UserAggregate implements Aggregate {
                         : null;
     }
 
-    private static @Nullable Support support(int function, CallSite site) {
+    private static @Nullable Support support(int function, CallSite plain, CallSite call) {
+var site = plain.withCollation(call.collation(), call.collator());
         return function == 0
                 ? null
                 : new Support(ProcedureCatalog.get(site.env().catalog(), function), site);
