@@ -94,7 +94,7 @@ final class StatementPlanner {
             Env env,
             PlannedStatement.@Nullable Analysis past) {
         var catalog = env.catalog();
-        var columns = columns(Planner.columns(query), catalog);
+        var columns = columns(query, catalog);
         var accesses = new ArrayList<>(AccessControl.accesses(query, catalog));
         var inliner = new SqlFunctionInliner(catalog, env.formats());
         var context = new SessionPlanContext(env, tables, inliner, new Object[0]);
@@ -138,8 +138,8 @@ final class StatementPlanner {
         }
     }
 
-    private static List<ResultColumn> columns(
-            List<Plan.OutputColumn> columns, CatalogView catalog) {
+    private static List<ResultColumn> columns(Query query, CatalogView catalog) {
+        var columns = Planner.columns(query);
         var described = new ArrayList<ResultColumn>(columns.size());
         for (var column : columns) {
             var type = type(column.type(), catalog);
@@ -150,7 +150,14 @@ final class StatementPlanner {
             }
             described.add(
                     new ResultColumn(
-                            column.name(), type, typmod, column.table(), column.attribute()));
+                            column.name(),
+                            type,
+                            typmod,
+                            column.table(),
+                            column.attribute(),
+                            query.collations.isEmpty()
+                                    ? 0
+                                    : query.collations.get(described.size())));
         }
         return List.copyOf(described);
     }

@@ -14,6 +14,8 @@ final class Tables {
     private static final List<SqlType> COMMON =
             List.of(SqlType.INT4, SqlType.INT4, SqlType.TEXT, SqlType.TEXT, SqlType.DATE);
 
+    private static final List<String> COLLATIONS = List.of("en-x-icu", "sv-x-icu", "de-x-icu");
+
     private final Dice dice;
 
     private final Command command;
@@ -21,12 +23,16 @@ final class Tables {
     /// The few types of this round, so that columns of different tables can be joined.
     private final List<SqlType> palette = new ArrayList<>();
 
+    /// The COLLATE clause of this round, or the empty text. Two collations would mostly conflict.
+    private final String collation;
+
     private final List<Table> all = new ArrayList<>();
 
     Tables(Dice dice, Command command) {
         this.dice = dice;
         this.command = command;
-        palette.add(dice.pick(COMMON));
+        collation = dice.percent(35) ? " collate \"" + dice.pick(COLLATIONS) + '"' : "";
+        palette.add(collation.isEmpty() ? dice.pick(COMMON) : SqlType.TEXT);
         // With few types, more joins find partners and more conditions imply each other.
         if (dice.percent(80)) {
             palette.addAll(dice.some(SqlType.ALL, 3));
@@ -72,7 +78,11 @@ final class Tables {
     }
 
     private String definition(Column column, boolean hasDefault) {
-        var text = column.of("").sql() + " " + column.type().declaration(dice);
+        var text =
+                column.of("").sql()
+                        + " "
+                        + column.type().declaration(dice)
+                        + collate(column.type(), 65);
         if (!hasDefault) {
             return text;
         }
@@ -80,6 +90,12 @@ final class Tables {
                 + dice.oneOf("", " not null")
                 + " default "
                 + Marks.quoted(Grammar.value(dice, column.type()));
+    }
+
+    /// Returns the round's COLLATE clause for some of the texts.
+    private String collate(SqlType type, int percent) {
+        boolean isText = type.comparable().contains(SqlType.TEXT) || type == SqlType.TEXTS;
+        return isText && !collation.isEmpty() && dice.percent(percent) ? collation : "";
     }
 
     private List<Column> keys(Table table, int most, boolean isUnique) {
@@ -238,7 +254,7 @@ final class Tables {
         var using = dice.percent(40) ? " using " + name + "::" + declaration : "";
         if (command.run(
                 "alter table %s alter %s type %s%s"
-                        .formatted(table.name, name, declaration, using))) {
+                        .formatted(table.name, name, declaration + collate(type, 50), using))) {
             table.columns.set(table.columns.indexOf(column), new Column(column.sql(), type));
             table.forgetIndexes(column);
         }
@@ -262,7 +278,8 @@ final class Tables {
                     key.equals(column) && dice.percent(90)
                             ? key.of("").sql()
                             : "(" + key.of("").sql() + ")";
-            definitions.add(sql + operators + Grammar.pick(dice, "direction"));
+            definitions.add(
+                    sql + collate(key.type(), 20) + operators + Grammar.pick(dice, "direction"));
         }
         var predicate = dice.percent(25) ? Marks.literal(expressions.predicate(dice.below(2))) : "";
         var text =

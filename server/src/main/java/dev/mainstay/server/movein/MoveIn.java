@@ -220,7 +220,8 @@ public final class MoveIn implements AutoCloseable {
     }
 
     private void createDatabase(String name) {
-        cluster.execute("CREATE DATABASE " + identifier(name) + " TEMPLATE template0");
+        var locale = SourceLocale.of(source).options(cluster);
+        cluster.execute("CREATE DATABASE " + identifier(name) + " TEMPLATE template0" + locale);
     }
 
     /// Creates the roles and the schema in a transaction that the caller must end.

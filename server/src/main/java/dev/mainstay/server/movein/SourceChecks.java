@@ -96,7 +96,7 @@ final class SourceChecks {
     private void checkLocale() {
         var row =
                 source.rows(
-                                "SELECT pg_encoding_to_char(encoding), datcollate, datlocprovider"
+                                "SELECT pg_encoding_to_char(encoding)"
                                         + " FROM pg_database WHERE datname = current_database()")
                         .getFirst();
         var encoding = "encoding " + row.get(0);
@@ -105,11 +105,12 @@ final class SourceChecks {
         } else if (!row.get(0).equals("UTF8")) {
             findings.note(encoding, "text is converted to UTF8");
         }
-        boolean isIcu = row.get(2).equals("i");
-        if (isIcu || !row.get(1).matches("(?i)C|POSIX|C\\.UTF-?8")) {
+        var locale = SourceLocale.of(source);
+        if (!locale.sortsByCodePoints()) {
             findings.warning(
-                    "collation " + (isIcu ? "of ICU" : row.get(1)),
-                    "the target sorts text by code points, so ORDER BY and < may differ");
+                    "collation " + locale.name(),
+                    "a new target database sorts by this node's ICU for the locale, if it knows it,"
+                            + " so ORDER BY and < may differ");
         }
     }
 

@@ -2,7 +2,7 @@
 /// (the *target*). It is a client of both, and runs in the command's process. Start at [MoveIn].
 ///
 /// - Talking to the servers: [ServerAddress], [SqlConnection], [MoveInFailure].
-/// - What is moved: [SourceTable], [SchemaStep], [SchemaDump], [RoleSteps].
+/// - What is moved: [SourceTable], [SourceLocale], [SchemaStep], [SchemaDump], [RoleSteps].
 /// - What cannot be moved: [Findings], [SourceChecks], [SchemaLoad].
 /// - Rows: [Replication], [MoveState].
 /// - The cut-over: [CutOver], [WritePause], [SequenceCopy], [Checksums].

@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -112,6 +113,20 @@ final class AnalysisState {
     @SuppressWarnings("ReferenceEquality") // A session's path may have the same schemas.
     boolean isStoredText() {
         return searchPath == STORED_PATH;
+    }
+
+    /// Returns the collation of a field of a routine's `record` variable, or 0 for that of its
+    /// type.
+    int collationOf(Expr.Field field) {
+        var variables = context.variables();
+        var fields =
+                variables != null
+                                && field.row() instanceof Expr.Param row
+                                && !row.isExecution()
+                                && row.type() == Oids.RECORD
+                        ? variables.fields(row.number())
+                        : null;
+        return fields == null ? 0 : fields.collation(field.attribute() - 1);
     }
 
     /// Returns the collation of a routine's variable, or 0 for that of its type.

@@ -31,6 +31,8 @@ final class CollationUse {
         for (var entry : query.range) {
             if (entry instanceof RangeEntry.Table table) {
                 visit(table.descriptor(analysis.catalog));
+            } else if (entry instanceof RangeEntry.Function function) {
+                function.collations().forEach(this::visitCollation);
             } else if (entry instanceof RangeEntry.Subquery view && view.view() != 0) {
                 visit(analysis.catalog.relation(view.view()));
             }
@@ -63,6 +65,7 @@ final class CollationUse {
             case Expr.Collate _ -> isFound = true;
             case Expr.FunctionCall call -> isFound |= call.function() == PG_COLLATION_FOR;
             case Expr.Param parameter -> visitCollation(analysis.collationOf(parameter));
+            case Expr.Field field -> visitCollation(analysis.collationOf(field));
             case Expr.SubLink link -> isIn(link.query());
             default -> {}
         }

@@ -1,9 +1,11 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.Oids;
 import java.util.List;
 
 /// Resolves the names of collations.
@@ -16,7 +18,21 @@ public final class Collations {
         return find(name, catalog, catalog.searchPath(), location);
     }
 
-    static int find(List<String> name, CatalogView catalog, List<Integer> path, int location) {
+    /// Resolves COLLATE on a value of a type. Throws 42804 if the type takes no collation.
+    static int find(AnalysisState analysis, Expression.CollateClause collate, int type) {
+        int location = collate.location() + 1;
+        if (type != Oids.UNKNOWN && !analysis.types.isCollatable(type)) {
+            throw new SqlException(
+                            SqlState.DATATYPE_MISMATCH,
+                            "collations are not supported by type " + analysis.types.name(type))
+                    .at(location);
+        }
+        analysis.reportSchema(QualifiedName.of(collate.collname(), analysis.catalog).schema());
+        return find(collate.collname(), analysis.catalog, analysis.searchPath, location);
+    }
+
+    private static int find(
+            List<String> name, CatalogView catalog, List<Integer> path, int location) {
         var qualified = QualifiedName.of(name, catalog);
         var schema = qualified.schema();
         var searched =

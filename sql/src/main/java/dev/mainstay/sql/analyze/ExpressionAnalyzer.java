@@ -147,18 +147,7 @@ final class ExpressionAnalyzer {
             throw syntaxError("syntax error", location);
         }
         var argument = analyze(scope, operand);
-        var types = scope.analysis.types;
-        if (argument.type() != Oids.UNKNOWN && !types.isCollatable(argument.type())) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
-                            "collations are not supported by type " + types.name(argument.type()))
-                    .at(location);
-        }
-        var analysis = scope.analysis;
-        analysis.reportSchema(QualifiedName.of(collate.collname(), analysis.catalog).schema());
-        int oid =
-                Collations.find(
-                        collate.collname(), analysis.catalog, analysis.searchPath, location);
+        int oid = Collations.find(scope.analysis, collate, argument.type());
         return new Expr.Collate(argument, oid, null, location);
     }
 

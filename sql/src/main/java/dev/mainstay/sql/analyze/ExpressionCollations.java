@@ -128,6 +128,8 @@ final class ExpressionCollations {
             case Expr.SubLink e when e.test() == null && e.kind() != Expr.SubLinkKind.EXISTS ->
                     subquery.getFirst().referenced(type, at);
             case Expr.Row _ when type == Oids.RECORD -> DerivedCollation.ofRow(type, children);
+            case Expr.Field e when analysis.collationOf(e) != 0 ->
+                    DerivedCollation.implicit(type, analysis.collationOf(e), at);
             case Expr.Field e -> field(e, input);
             case Expr.CoerceToDomain _ when own != Collation.DEFAULT ->
                     DerivedCollation.implicit(type, own, at);
@@ -229,20 +231,23 @@ final class ExpressionCollations {
         }
         var collator = collator(children, input);
         boolean depends =
-                builtIn == null ? mattersToUserCode(call, input, collator)
+                builtIn == null
+                        ? mattersToUserCode(call, input, collator)
                         : isExtreme
                                 ? !collator.isC()
                                 : CollatedFunctions.depends(builtIn, collator);
         return depends ? marked(call, input, collator) : call;
     }
 
-    /// A routine's variables have the default collation unless its call is marked. A user's aggregate or
-/// operator may instead call a built-in function, which has "C" unless the call is marked.
-private boolean mattersToUserCode(Expr call, DerivedCollation input, Collator collator) {
- return (input.usable() != 0 && !collator.equals(collations.ofDatabase())) || (!(call instanceof Expr.FunctionCall) && !collator.isC());
-}
+    /// A routine's variables have the default collation unless its call is marked. A user's
+    /// aggregate or operator may instead call a built-in function, which has "C" unless the call is
+    /// marked.
+    private boolean mattersToUserCode(Expr call, DerivedCollation input, Collator collator) {
+        return (input.usable() != 0 && !collator.equals(collations.ofDatabase()))
+                || (!(call instanceof Expr.FunctionCall) && !collator.isC());
+    }
 
-private static boolean isExtreme(Procedure function) {
+    private static boolean isExtreme(Procedure function) {
         return function.kind() == RoutineKind.AGGREGATE
                 && (function.name().equals("min")
                         || function.name().equals("max")

@@ -25,6 +25,7 @@ final class FromFunctionAnalyzer {
 
     private final List<Expr> calls = new ArrayList<>();
     private final List<Integer> widths = new ArrayList<>();
+    private final List<Integer> collations = new ArrayList<>();
     private final List<String> names = new ArrayList<>();
     private final List<Integer> types = new ArrayList<>();
     private final List<Integer> typmods = new ArrayList<>();
@@ -196,12 +197,18 @@ final class FromFunctionAnalyzer {
         }
         var type = TypeResolver.resolve(written, scope.analysis.catalog, scope.analysis.searchPath);
         add(column.colname(), type.type(), type.typmod());
+        var collate = column.collClause();
+        if (collate != null) {
+            collations.set(
+                    collations.size() - 1, Collations.find(scope.analysis, collate, type.type()));
+        }
     }
 
     private void add(String name, int type, int typmod) {
         names.add(name);
         types.add(type);
         typmods.add(typmod);
+        collations.add(0);
     }
 
     private String scalarName(Expression written, Expr call) {
@@ -240,7 +247,8 @@ final class FromFunctionAnalyzer {
                         shown,
                         names,
                         types,
-                        typmods),
+                        typmods,
+                        collations),
                 0);
     }
 }

@@ -91,6 +91,7 @@ final class QueryCollations {
         query.viewChecks.replaceAll(this::bind);
         bindInference();
         results = columns;
+        query.collations = columns.stream().map(DerivedCollation::usable).toList();
         return columns;
     }
 
@@ -258,12 +259,16 @@ final class QueryCollations {
             var call = function.calls().get(i);
             var fields = columns(analysis.catalog.relationOfType(call.type()));
             for (int field = 0; field < function.widths().get(i); field++) {
+                int declared = function.collations().get(columns.size());
                 columns.add(
-                        field < fields.size()
-                                ? fields.get(field)
-                                : call.type() == Oids.RECORD
-                                        ? ofType(function.types().get(columns.size()))
-                                        : derive(call));
+                        declared != 0
+                                ? DerivedCollation.implicit(
+                                        function.types().get(columns.size()), declared, 0)
+                                : field < fields.size()
+                                        ? fields.get(field)
+                                        : call.type() == Oids.RECORD
+                                                ? ofType(function.types().get(columns.size()))
+                                                : derive(call));
             }
         }
         return columns;

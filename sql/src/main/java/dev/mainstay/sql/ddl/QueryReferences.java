@@ -66,7 +66,11 @@ final class QueryReferences {
                 }
                 case RangeEntry.Join join ->
                         join.expressions().subList(0, join.mergedColumns()).forEach(this::visit);
-                case RangeEntry.Function _, RangeEntry.Values _, RangeEntry.CteReference _ -> {}
+                case RangeEntry.Function function ->
+                        function.collations().stream()
+                                .filter(Collation::isNew)
+                                .forEach(oid -> add(Collation.CLASS, oid, 0));
+                case RangeEntry.Values _, RangeEntry.CteReference _ -> {}
             }
         }
         query.ctes.forEach(cte -> visit(cte.query()));

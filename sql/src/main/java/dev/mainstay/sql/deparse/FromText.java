@@ -188,6 +188,8 @@ final class FromText {
             out.add(i == 0 ? "(" : ", ").name(names.get(i));
             int type = entry.types().get(first + i);
             out.add(" " + out.names.type(type, entry.typmods().get(first + i)));
+            int collation = entry.collations().get(first + i);
+            out.add(collation == 0 ? "" : " COLLATE " + out.names.objects().collation(collation));
         }
         out.add(")");
     }

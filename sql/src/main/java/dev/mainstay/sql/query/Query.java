@@ -75,6 +75,9 @@ public final class Query {
     /// `from` is empty and `targets` refer to the columns of the leftmost subquery.
     public @Nullable SetOperation setOperation;
 
+    /// The collation of each result column; empty if the statement meets only "C".
+    public List<Integer> collations = List.of();
+
     public boolean hasAggregates;
     public boolean hasWindows;
     public boolean hasSetReturning;

@@ -163,7 +163,8 @@ public final class QueryTree {
                             e.alias(),
                             e.columns(),
                             e.types(),
-                            e.typmods());
+                            e.typmods(),
+                            e.collations());
             case RangeEntry.Values e -> {
                 var rows = new ArrayList<List<Expr>>(e.rows().size());
                 e.rows().forEach(row -> rows.add(ExprTree.map(row, by)));

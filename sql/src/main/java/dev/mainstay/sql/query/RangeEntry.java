@@ -78,6 +78,8 @@ public sealed interface RangeEntry {
             implements RangeEntry {}
 
     /// One function in FROM, or several with ROWS FROM. `widths` has each call's number of columns.
+    ///
+    /// @param collations those that a column definition list names; 0 for the other columns
     record Function(
             List<Expr> calls,
             List<Integer> widths,
@@ -86,7 +88,8 @@ public sealed interface RangeEntry {
             String alias,
             List<String> columns,
             List<Integer> types,
-            List<Integer> typmods)
+            List<Integer> typmods,
+            List<Integer> collations)
             implements RangeEntry {}
 
     record Values(

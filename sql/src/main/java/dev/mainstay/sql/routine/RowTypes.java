@@ -48,9 +48,10 @@ final class RowTypes {
 
     static NamedTypes of(List<RowColumn> columns) {
         return NamedTypes.of(
-                columns.stream().map(RowColumn::name).toList(),
-                columns.stream().map(RowColumn::type).toList(),
-                columns.stream().map(RowColumn::typmod).toList());
+                        columns.stream().map(RowColumn::name).toList(),
+                        columns.stream().map(RowColumn::type).toList(),
+                        columns.stream().map(RowColumn::typmod).toList())
+                .withCollations(columns.stream().map(RowColumn::collation).toList());
     }
 
     /// Returns the number of fields, without dropped columns.

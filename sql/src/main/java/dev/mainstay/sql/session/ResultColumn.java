@@ -7,10 +7,12 @@ import java.util.List;
 ///
 /// @param type never a domain; a domain is reported as its base type
 /// @param table,attribute the origin of a plain column reference, or 0
-public record ResultColumn(String name, PgType type, int typmod, int table, int attribute) {
+/// @param collation for the fields of a routine's `record` variable; 0 for that of the type
+public record ResultColumn(
+        String name, PgType type, int typmod, int table, int attribute, int collation) {
 
     public ResultColumn(String name, PgType type) {
-        this(name, type, -1, 0, 0);
+        this(name, type, -1, 0, 0, 0);
     }
 
     /// Returns whether a client that knows the columns `old` can take rows with the columns `now`.

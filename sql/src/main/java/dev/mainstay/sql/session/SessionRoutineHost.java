@@ -131,7 +131,12 @@ final class SessionRoutineHost implements RoutineHost {
         return columns == null
                 ? null
                 : columns.stream()
-                        .map(column -> new RowColumn(column.name(), column.type(), column.typmod()))
+                        .map(column ->
+                                new RowColumn(
+                                        column.name(),
+                                        column.type(),
+                                        column.typmod(),
+                                        column.collation()))
                         .toList();
     }
 

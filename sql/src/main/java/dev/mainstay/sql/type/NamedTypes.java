@@ -13,7 +13,15 @@ public final class NamedTypes extends AbstractList<PgType> {
     private final List<PgType> types;
     private final List<Integer> typmods;
 
-    private NamedTypes(List<String> names, List<PgType> types, List<Integer> typmods) {
+    /// The oids of the fields' collations; empty if they are those of the types.
+    private final List<Integer> collations;
+
+    private NamedTypes(
+            List<String> names,
+            List<PgType> types,
+            List<Integer> typmods,
+            List<Integer> collations) {
+        this.collations = collations;
         this.names = names;
         this.types = types;
         this.typmods = typmods;
@@ -28,7 +36,19 @@ public final class NamedTypes extends AbstractList<PgType> {
         if (names.size() != types.size()) {
             throw new IllegalArgumentException(names + " do not name " + types.size() + " fields");
         }
-        return new NamedTypes(List.copyOf(names), List.copyOf(types), List.copyOf(typmods));
+        return new NamedTypes(
+                List.copyOf(names), List.copyOf(types), List.copyOf(typmods), List.of());
+    }
+
+    public NamedTypes withCollations(List<Integer> oids) {
+        return oids.stream().allMatch(oid -> oid == 0)
+                ? this
+                : new NamedTypes(names, types, typmods, List.copyOf(oids));
+    }
+
+    /// Returns a field's collation, or 0 for that of its type.
+    public int collation(int index) {
+        return collations.isEmpty() ? 0 : collations.get(index);
     }
 
     /// Returns a field's type modifier, or -1 if it has none or the row's creator did not know it.
@@ -56,7 +76,8 @@ public final class NamedTypes extends AbstractList<PgType> {
         return other instanceof NamedTypes n
                 && names.equals(n.names)
                 && types.equals(n.types)
-                && typmods.equals(n.typmods);
+                && typmods.equals(n.typmods)
+                && collations.equals(n.collations);
     }
 
     @Override

@@ -1,5 +1,4 @@
 package dev.mainstay.sql.execute.node;
-import dev.mainstay.sql.function.CollatedFunctions;
 
 import dev.mainstay.sql.catalog.AggregateDefinition.Implementation;
 import dev.mainstay.sql.catalog.CatalogView;
@@ -10,6 +9,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.CollatedFunctions;
 import dev.mainstay.sql.function.Fn;
 import dev.mainstay.sql.function.PolymorphicTypes;
 import dev.mainstay.sql.function.Procedure;
@@ -82,7 +82,8 @@ final class UserAggregate implements Aggregate {
                         new CallSite(
                                 env,
                                 implementation.isFinalExtra() ? all : List.of(state),
-                                call.resultType()), call);
+                                call.resultType()),
+                        call);
         var text = implementation.initial();
         initial = text == null ? null : state.codec().parse(text, -1, env.formats());
         builtIn =
@@ -93,7 +94,7 @@ final class UserAggregate implements Aggregate {
     }
 
     private static @Nullable Support support(int function, CallSite plain, CallSite call) {
-var site = plain.withCollation(call.collation(), call.collator());
+        var site = plain.withCollation(call.collation(), call.collator());
         return function == 0
                 ? null
                 : new Support(ProcedureCatalog.get(site.env().catalog(), function), site);
