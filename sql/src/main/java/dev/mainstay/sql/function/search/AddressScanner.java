@@ -3,8 +3,10 @@ package dev.mainstay.sql.function.search;
 import static dev.mainstay.sql.function.search.WordCharacters.isAsciiLetterOrDigit;
 import static dev.mainstay.sql.function.search.WordCharacters.isDigit;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.kind.TokenType;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /// Recognizes hosts, URLs, e-mail addresses and file paths for [TextParser]. A method that returns
@@ -17,6 +19,11 @@ final class AddressScanner {
     private final String text;
     private int noHostBefore;
     private int noPathBefore;
+
+    /// The `@` signs before `chainEnd` that a host follows.
+    private final BitSet beforeHost = new BitSet();
+
+    private int chainEnd;
 
     /// A sequence of labels.
     ///
@@ -51,20 +58,30 @@ final class AddressScanner {
 
     /// Reads the host after the `@` at `sign`. The host must not itself begin an e-mail address.
     int email(int sign) {
-        int end = -1;
-        // In a chain of hosts the last one counts, so the one before does not, and so on.
-        boolean isHost = false;
-        for (int at = sign; peek(at) == '@' && isAsciiLetterOrDigit(peek(at + 1)); ) {
-            int digitsEnd = WordCharacters.skip(text, at + 1, WordCharacters::isDigit);
-            var labels = labels(at + 1);
-            if (labels.hostEnd < 0 || (digitsEnd > at + 1 && exponent(digitsEnd) >= 0)) {
+        if (sign >= chainEnd) {
+            readChain(sign);
+        }
+        return beforeHost.get(sign) ? port(labels(sign + 1).hostEnd) : -1;
+    }
+
+    /// Reads hosts that are joined by `@`. The last host counts, so the one before it begins an
+    /// address and does not count, and so on.
+    private void readChain(int firstSign) {
+        var signs = new CheckedList<Integer>();
+        chainEnd = firstSign;
+        while (peek(chainEnd) == '@' && isAsciiLetterOrDigit(peek(chainEnd + 1))) {
+            int start = chainEnd + 1;
+            int digitsEnd = WordCharacters.skip(text, start, WordCharacters::isDigit);
+            var labels = labels(start);
+            if (labels.hostEnd < 0 || (digitsEnd > start && exponent(digitsEnd) >= 0)) {
                 break;
             }
-            end = at == sign ? port(labels.hostEnd) : end;
-            isHost = !isHost;
-            at = labels.end;
+            signs.add(chainEnd);
+            chainEnd = labels.end;
         }
-        return isHost ? end : -1;
+        for (int i = signs.size() - 1; i >= 0; i -= 2) {
+            beforeHost.set(signs.get(i));
+        }
     }
 
     /// Reads the exponent of a number, such as `e-5`.

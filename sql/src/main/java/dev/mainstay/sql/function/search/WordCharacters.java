@@ -7,6 +7,10 @@ import java.util.function.IntPredicate;
 /// The classes of characters that words consist of, as the GNU C library defines them for UTF-8.
 public final class WordCharacters {
 
+    /// The spacing marks that end a word in PostgreSQL.
+    private static final String SEPARATING_MARKS =
+            "\u1715\u1734\u1bf2\u1bf3\u1ce1\u1cf7\u302e\u302f";
+
     private WordCharacters() {}
 
     /// Returns the character at an index, or 0 beyond the end of the text.
@@ -54,7 +58,7 @@ public final class WordCharacters {
         int type = c < 0x300 ? Character.UNASSIGNED : Character.getType(c);
         return type == Character.NON_SPACING_MARK
                 || type == Character.ENCLOSING_MARK
-                || type == Character.COMBINING_SPACING_MARK;
+                || (type == Character.COMBINING_SPACING_MARK && SEPARATING_MARKS.indexOf(c) < 0);
     }
 
     static boolean isSpace(int c) {
