@@ -14,6 +14,7 @@ import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TypeName;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.Relation;
@@ -216,7 +217,12 @@ public final class SqlEngine implements Engine {
         var plan = planner.planToRun((PlannedStatement) prepared, arguments, work);
         var execution = execution(arguments, work);
         try {
-            return new StatementRows(Executor.open(plan, execution), execution);
+            var rows =
+                    plan.root() instanceof Plan.Modify update
+                                    && update.table().namespace() == BuiltInObjects.PG_CATALOG
+                            ? new CatalogUpdateRows(plan, update, execution, ddl(work))
+                            : Executor.open(plan, execution);
+            return new StatementRows(rows, execution);
         } catch (RuntimeException e) {
             execution.close();
             throw e;

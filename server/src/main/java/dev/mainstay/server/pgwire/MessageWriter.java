@@ -27,6 +27,7 @@ final class MessageWriter {
     private final List<Piece> pieces = new ArrayList<>(0);
     private long pieceBytes;
     private long sent;
+    private final DelayedFlush delayed = new DelayedFlush(this::send);
 
     /// A large value that is sent without copying.
     ///
@@ -45,6 +46,7 @@ final class MessageWriter {
 
     /// Begins a message, which [#finish] ends.
     MessageWriter begin(char type) {
+        delayed.cancel();
         reserve(5);
         message = end;
         buffer[end] = (byte) type;
@@ -67,6 +69,7 @@ final class MessageWriter {
 
     /// Discards an unfinished message.
     void abandon() {
+        delayed.cancel();
         if (message >= 0) {
             end = message;
             message = -1;
@@ -81,6 +84,7 @@ final class MessageWriter {
 
     /// Writes one byte outside of any message.
     void raw(char letter) {
+        delayed.cancel();
         reserve(1);
         buffer[end++] = (byte) letter;
     }
@@ -176,11 +180,13 @@ final class MessageWriter {
 
     /// Returns the number of bytes written so far, sent or not.
     long position() {
+        delayed.cancel();
         return sent + end;
     }
 
     /// Discards everything after a position; returns false if part of it was already sent.
     boolean rewind(long position) {
+        delayed.cancel();
         if (position < sent) {
             return false;
         }
@@ -190,7 +196,17 @@ final class MessageWriter {
         return true;
     }
 
+    /// Sends the finished messages after a moment, unless the caller goes on writing before.
+    void flushSoon() {
+        delayed.request();
+    }
+
     void flush() throws IOException {
+        delayed.cancel();
+        send();
+    }
+
+    private void send() throws IOException {
         if (end > 0) {
             waiting.begin();
             int from = 0;

@@ -158,8 +158,11 @@ final class PgClient implements SessionClient {
         try {
             ErrorMessage.notice(out, notice, encoding);
             // Outside a transaction block the statement may run again, while nothing has been sent.
+            // So its notices wait, unless the statement takes long.
             if (session.state() == 'T') {
                 out.flush();
+            } else {
+                out.flushSoon();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

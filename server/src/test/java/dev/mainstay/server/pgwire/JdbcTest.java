@@ -3,6 +3,7 @@ package dev.mainstay.server.pgwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.consensus.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -92,6 +94,36 @@ class JdbcTest {
             var objects = connection.unwrap(PGConnection.class).getLargeObjectAPI();
             assertThatThrownBy(() -> objects.open(1L)).hasMessageContaining("does not exist");
             assertThatThrownBy(objects::createLO).hasMessageContaining("is aborted");
+        }
+    }
+
+    @Test
+    void notice_arrives_whileItsStatementWaits() throws Exception {
+        try (var holder = connect();
+                var connection = connect();
+                var statement = connection.createStatement();
+                var thread = Executors.newSingleThreadExecutor()) {
+            run(holder, "select pg_advisory_lock(40)");
+            var waiting =
+                    thread.submit(() ->
+                            statement.execute(
+                                    "do $$ begin raise notice 'begun'; perform"
+                                            + " pg_advisory_lock(40); end $$"));
+            try {
+                Await.until("the notice has arrived", () -> hasWarning(statement));
+            } finally {
+                run(holder, "select pg_advisory_unlock(40)");
+            }
+            waiting.get();
+            assertThat((Throwable) statement.getWarnings()).hasMessage("begun");
+        }
+    }
+
+    private static boolean hasWarning(Statement statement) {
+        try {
+            return statement.getWarnings() != null;
+        } catch (SQLException e) {
+            throw new AssertionError(e);
         }
     }
 

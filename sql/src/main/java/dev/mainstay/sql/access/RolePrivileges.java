@@ -272,6 +272,22 @@ public final class RolePrivileges {
                 BuiltInObjects.CLASS_NAMESPACE, schema.oid(), 0, AclKind.SCHEMA, schema.owner());
     }
 
+    /// Returns the target for a user-defined type or a row type, or null for any other type.
+    public static @Nullable Target type(CatalogView catalog, int oid) {
+        var user = catalog.userType(oid);
+        if (user != null) {
+            return type(user);
+        }
+        var type = catalog.type(oid);
+        var relation = type == null ? null : catalog.relation(type.relation());
+        return relation == null ? null : rowType(relation);
+    }
+
+    public static Target rowType(Relation relation) {
+        return new Target(
+                BuiltInObjects.CLASS_TYPE, relation.rowType(), 0, AclKind.TYPE, relation.owner());
+    }
+
     public static Target type(UserType type) {
         return new Target(BuiltInObjects.CLASS_TYPE, type.oid(), 0, AclKind.TYPE, type.owner());
     }

@@ -53,7 +53,11 @@ final class TargetTables {
         if (relation.kind() == RelationKind.VIEW && relation.namespace() != PG_CATALOG) {
             return openView(scope, relation, name);
         }
-        check(relation);
+        if (scope.query.command != Query.Command.UPDATE
+                || relation.namespace() != PG_CATALOG
+                || relation.kind() != RelationKind.TABLE) {
+            check(relation);
+        }
         var item = RangeTable.table(scope, relation, !name.inh(), name.alias(), true);
         scope.query.resultEntry = item.entry();
         return new WriteTarget(relation, item.entry(), item, null);

@@ -49,6 +49,20 @@ public record PgDatabase(
                 collatorVersion);
     }
 
+    public PgDatabase withAccess(boolean template, boolean allows, int limit) {
+        return new PgDatabase(
+                oid,
+                name,
+                owner,
+                template,
+                allows,
+                limit,
+                collate,
+                ctype,
+                icuLocale,
+                collatorVersion);
+    }
+
     /// Returns the rules of the default collation.
     public Collator collator() {
         return icuLocale == null

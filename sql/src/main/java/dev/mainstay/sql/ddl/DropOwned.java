@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.ast.RoleStmt.DropOwnedStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
@@ -127,11 +128,15 @@ final class DropOwned {
     private @Nullable Integer owner(Grants grants) {
         var view = ddl.view();
         int oid = grants.object();
+        if (grants.catalog() == BuiltInObjects.CLASS_TYPE) {
+            var type = RolePrivileges.type(view, oid);
+            return type == null ? null : type.owner();
+        }
         CatalogObject object =
                 switch (grants.catalog()) {
                     case BuiltInObjects.CLASS_RELATION -> view.relation(oid);
                     case BuiltInObjects.CLASS_PROCEDURE -> view.routine(oid);
-                    case BuiltInObjects.CLASS_TYPE -> view.userType(oid);
+
                     case BuiltInObjects.CLASS_NAMESPACE -> view.namespace(oid);
                     case BuiltInObjects.CLASS_DATABASE -> view.database(oid);
                     default -> null;

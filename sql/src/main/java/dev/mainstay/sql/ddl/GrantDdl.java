@@ -3,6 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.access.RolePrivileges.Target;
 import dev.mainstay.sql.analyze.QualifiedName;
+import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
@@ -12,6 +13,7 @@ import dev.mainstay.sql.ast.RoleStmt.AccessPriv;
 import dev.mainstay.sql.ast.RoleStmt.AlterDefaultPrivilegesStmt;
 import dev.mainstay.sql.ast.RoleStmt.GrantStmt;
 import dev.mainstay.sql.ast.RoleStmt.GrantTargetType;
+import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Grants;
@@ -24,10 +26,12 @@ import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.largeobject.LargeObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 
 /// GRANT, REVOKE and ALTER DEFAULT PRIVILEGES.
 final class GrantDdl {
@@ -134,18 +138,35 @@ final class GrantDdl {
                 yield RolePrivileges.schema(namespace);
             }
             case DATABASE -> RolePrivileges.database(ddl.view().requireDatabase(names.getFirst()));
-            case TYPE, DOMAIN -> {
-                var user = new TypeDdl(ddl).get(names);
-                if (user == null) {
-                    throw DdlErrors.noType(String.join(".", names));
-                }
-                yield RolePrivileges.type(user);
-            }
+            case TYPE, DOMAIN -> type(type, names);
             case FUNCTION, PROCEDURE, ROUTINE ->
                     RolePrivileges.routine(new RoutineNames(ddl).get(type, object));
             case LARGEOBJECT -> new LargeObjectDdl(ddl).target(object);
             default -> throw SqlException.unsupported("GRANT ON " + type.keywords());
         };
+    }
+
+    private Target type(ObjectType written, List<String> names) {
+        int oid =
+                TypeResolver.resolve(
+                                new TypeName(names, false, false, List.of(), List.of(), -1),
+                                ddl.view())
+                        .type();
+        var type = Objects.requireNonNull(ddl.view().type(oid));
+        if (type.isArray()) {
+            throw new SqlException(
+                            SqlState.INVALID_GRANT_OPERATION,
+                            "cannot set privileges of array types")
+                    .withHint("Set the privileges of the element type instead.");
+        }
+        if (written == ObjectType.DOMAIN && type.kind() != TypeKind.DOMAIN) {
+            throw DdlErrors.wrongKind(type.name(), "a domain");
+        }
+        var target = RolePrivileges.type(ddl.view(), oid);
+        if (target == null) {
+            throw SqlException.unsupported("GRANT ON a built-in type");
+        }
+        return target;
     }
 
     private Target relation(ObjectType type, List<String> names) {
@@ -305,7 +326,7 @@ final class GrantDdl {
             var database = ddl.view().database(target.object());
             return database == null ? "database" : "database " + database.name();
         }
-        var type = ddl.view().userType(target.object());
+        var type = ddl.view().type(target.object());
         return type == null ? "type" : "type " + type.name();
     }
 

@@ -38,7 +38,8 @@ final class OwnerGrants {
             applyDefaults(target, namespace(object));
         } else if (former.owner() != target.owner()) {
             var ofTable = transfer(former, 0, target.owner(), List.of());
-            if (object instanceof Relation table) {
+            if (before instanceof Relation table && table.kind() != RelationKind.COMPOSITE_TYPE) {
+                transfer(RolePrivileges.rowType(table), 0, target.owner(), List.of());
                 table.columns()
                         .forEach(column ->
                                 transfer(former, column.number(), target.owner(), ofTable));
@@ -48,8 +49,10 @@ final class OwnerGrants {
 
     static RolePrivileges.@Nullable Target target(CatalogObject object) {
         return switch (object) {
-            case Relation relation when relation.kind() != RelationKind.COMPOSITE_TYPE ->
-                    RolePrivileges.table(relation, 0);
+            case Relation relation ->
+                    relation.kind() == RelationKind.COMPOSITE_TYPE
+                            ? RolePrivileges.rowType(relation)
+                            : RolePrivileges.table(relation, 0);
             case PgDatabase database -> RolePrivileges.database(database);
             case Routine routine -> RolePrivileges.routine(routine);
             case UserType type -> RolePrivileges.type(type);

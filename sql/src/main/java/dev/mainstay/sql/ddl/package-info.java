@@ -24,7 +24,7 @@
 ///   [RoutineSignatures], [StandardBody], [TriggerDdl], [PolicyDdl], [TransitionTables].
 /// - Other objects: [ViewDdl], [SequenceDdl], [SequenceOptions], [TypeDdl], [DomainDdl],
 ///   [DomainValidation], [SchemaDdl], [ExtensionDdl], [CommentDdl], [AlterSystem],
-///   [CatalogUpdateDdl], [StoredSettings].
+///   [CatalogUpdateDdl], [StoredSettings], [CatalogUpdate].
 /// - Subscriptions: [SubscriptionDdl], [SubscriptionOptions], [SubscriptionDraft].
 /// - Text search: [TextSearchDdl].
 /// - Publications: [PublicationDdl], [PublicationMemberDdl], [RowFilterAnalysis],

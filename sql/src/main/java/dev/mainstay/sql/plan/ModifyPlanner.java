@@ -56,10 +56,14 @@ final class ModifyPlanner {
             returning.add(source.preparer.apply(written(target.expression())));
         }
 
+        boolean isCatalog = table.namespace() == BuiltInObjects.PG_CATALOG;
+        if (isCatalog && !returning.isEmpty()) {
+            throw SqlException.unsupported("RETURNING from a system catalog");
+        }
         var plan =
                 query.command == Query.Command.INSERT
                         ? insert(source, returning)
-                        : table.kind() == RelationKind.VIEW
+                        : table.kind() == RelationKind.VIEW || isCatalog
                                 ? changeOfView(source, returning)
                                 : change(source, returning);
         return new PlanDraft(plan, new RowLayout(returning), List.of());

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogHistory;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.InheritanceTree;
@@ -146,6 +147,9 @@ public final class StoredTables implements TableAccess {
 
     @Override
     public Rows modify(Plan.Modify plan, Execution execution) {
+        if (plan.table().namespace() == BuiltInObjects.PG_CATALOG) {
+            throw SqlException.unsupported("updating a system catalog within another statement");
+        }
         ReplicaIdentityChecks.check(plan, plan.table(), execution.env().catalog());
         // All writing steps of a statement share one queue of checks and triggers.
         var foreignKeys =

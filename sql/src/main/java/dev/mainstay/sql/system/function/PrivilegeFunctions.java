@@ -147,8 +147,14 @@ final class PrivilegeFunctions {
 
     private static @Nullable Target type(CallSite call, @Nullable Object type) {
         var target = builtIn(call, type, Oids.REGTYPE, AclKind.TYPE);
-        var user = call.env().catalog().userType(target.object());
-        return user == null ? target : RolePrivileges.type(user);
+        var catalog = call.env().catalog();
+        var named = catalog.type(target.object());
+        // An array has the privileges of its elements.
+        var user =
+                RolePrivileges.type(
+                        catalog,
+                        named != null && named.isArray() ? named.element() : target.object());
+        return user == null ? target : user;
     }
 
     private static Target routine(CallSite call, @Nullable Object function) {
