@@ -59,7 +59,14 @@ record SessionCursorPositions(SessionContext context) implements CursorPositions
     }
 
     private boolean shareRows(int scanned, int written) {
-        return scanned == written;
+        return scanned == written || inherits(scanned, written) || inherits(written, scanned);
+    }
+
+    private boolean inherits(int child, int ancestor) {
+        var table = context.view().relation(child);
+        return table != null
+                && table.inheritance().parents().stream()
+                        .anyMatch(parent -> parent == ancestor || inherits(parent, ancestor));
     }
 
     private static SqlException invalid(String cursor, String problem) {
