@@ -99,9 +99,9 @@ final class StatementPlanner {
         var inliner = new SqlFunctionInliner(catalog, env.formats());
         var context = new SessionPlanContext(env, tables, inliner, new Object[0]);
         var policies = new PolicyRewrite(env);
+        inliner.expandFrom(query);
+        policies.apply(query);
         try {
-            inliner.expandFrom(query);
-            policies.apply(query);
             if (query.isCursor) {
                 CursorKeys.addTo(query, columns.size());
             }

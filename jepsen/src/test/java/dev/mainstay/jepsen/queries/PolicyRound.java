@@ -3,8 +3,10 @@ package dev.mainstay.jepsen.queries;
 import dev.mainstay.jepsen.queries.Servers.Verdict;
 import dev.mainstay.jepsen.queries.Statement.Kind;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// One round of random roles, policies and statements. Every answer must be PostgreSQL's, and the
 /// function `peek`, which the statements call wherever they can, must never get a hidden row.
@@ -18,7 +20,8 @@ final class PolicyRound {
 
     private static final String PEEK =
             """
-            create function peek(tab text, id int) returns int language plpgsql stable cost 0.0001 as $$
+            create function peek(tab text, id int) returns int
+            language plpgsql stable cost 0.0001 as $$
             begin
               if not id = any (current_setting('visible.' || tab)::int[]) then
                 raise 'row % of % has leaked', id, tab;
@@ -27,10 +30,31 @@ final class PolicyRound {
             end $$\
             """;
 
+    /// The columns of a partition or child are in another order, and its own policies do not apply.
+    private static final String PARTITIONS =
+            """
+            partition by range (id);
+            create table @1 partition of @ for values from (minvalue) to (10);
+            create table @2 (who name, n int, tenant int, id int not null);
+            alter table @ attach partition @2 default;
+            alter table @2 enable row level security, force row level security\
+            """;
+
+    private static final String CHILD =
+            """
+            ; create table @1 (who name, n int, tenant int, id int not null);
+            alter table @1 inherit @;
+            insert into @1 select 'rq_bob', i % 5, i % 3, i from generate_series(50, 58) i;
+            alter table @1 enable row level security, force row level security\
+            """;
+
     private final long seed;
     private final Dice dice;
     private final Servers servers;
     private final List<String> script = new ArrayList<>();
+
+    /// The tables with partitions or children, whose rows `ha.changes` reports under their names.
+    private final Set<String> parents = new HashSet<>();
 
     /// Ends a round at its first wrong answer.
     private static final class Finding extends RuntimeException {
@@ -83,10 +107,14 @@ final class PolicyRound {
                     """
                     create view @_owner as select * from @;
                     create view @_invoker with (security_invoker) as select * from @;
-                    create view @_barrier with (security_invoker, security_barrier) as select * from @ where n <> 3;
-                    create function @_inlined() returns setof @ language sql stable as 'select * from @';
-                    create function @_called() returns setof @ language plpgsql as 'begin return query select * from @; end';
-                    create function @_definer() returns setof @ language sql security definer as 'select * from @';
+                    create view @_barrier with (security_invoker, security_barrier)
+                      as select * from @ where n <> 3;
+                    create function @_inlined() returns setof @ language sql stable
+                      as 'select * from @';
+                    create function @_called() returns setof @ language plpgsql
+                      as 'begin return query select * from @; end';
+                    create function @_definer() returns setof @ language sql security definer
+                      as 'select * from @';
                     create view @_nested as select * from @_inlined();
                     alter table @ enable row level security\
                     """
@@ -96,12 +124,18 @@ final class PolicyRound {
     }
 
     private void createTable(String table) {
+        var layout = dice.oneOf("", "", PARTITIONS, CHILD);
         command(
-                "create table %s (id int primary key, tenant int, n int, who name)"
-                        .formatted(table));
+                ("create table @ (id int primary key, tenant int, n int, who name)" + layout)
+                        .replace("@", table));
+        if (!layout.isEmpty()) {
+            parents.add(table);
+        }
+        command("create index on %s using gin ((array[n, tenant]))".formatted(table));
         command(
                 """
-                insert into %s select i, i * %d %% 3, nullif(i * %d %% 7, 6), (array['rq_ann', 'rq_bob'])[i %% 3]
+                insert into %s select i, i * %d %% 3, nullif(i * %d %% 7, 6),
+                  (array['rq_ann', 'rq_bob'])[i %% 3]
                 from generate_series(1, 24) i\
                 """
                         .formatted(table, dice.between(1, 2), dice.between(1, 6)));
@@ -196,7 +230,9 @@ final class PolicyRound {
         var past =
                 "select id from %s for system_time as of '%s' where peek('%s', id) > 0"
                         .formatted(table, lsn, table);
-        checkOwnPath(changes, expected);
+        if (!parents.contains(table)) {
+            checkOwnPath(changes, expected);
+        }
         checkOwnPath(past, expected);
         // Only the policies of b read no other table.
         if (table.equals("b")) {
@@ -230,7 +266,7 @@ final class PolicyRound {
                                 "(x.n = y.id or x.id = peek('%s', y.id))".formatted(y))
                         + " and "
                         + condition(y, "y");
-        return switch (dice.below(9)) {
+        return switch (dice.below(10)) {
             case 0 -> "select x.*, peek('%s', id) from %s where %s".formatted(x, from, where);
             case 1 -> "select min(id), max(id) from %s where %s".formatted(from, where);
             case 2 ->
@@ -249,6 +285,8 @@ final class PolicyRound {
             case 7 ->
                     "with w as (select * from %s) select id, (select count(*) from %s where %s) from w x where %s"
                             .formatted(source(x), other, on, where);
+            case 8 ->
+                    "select id from %s x tablesample bernoulli (100) where %s".formatted(x, where);
             default ->
                     "select (select count(*) from %s_owner), (select count(*) from %s_definer())"
                             .formatted(x, y);
@@ -281,8 +319,9 @@ final class PolicyRound {
                 dice.times(
                         dice.between(2, 10),
                         () -> "(%s.id = %d and %s > 0)".formatted(alias, dice.below(25), peek));
-        return switch (dice.below(5)) {
+        return switch (dice.below(6)) {
             case 0 -> plain;
+            case 4 -> "%s > 0 and array[%s.n, %s.tenant] @> '{2}'".formatted(peek, alias, alias);
             case 1 -> peek + " > 0";
             case 2 -> peek + " > 0 and " + plain;
             case 3 -> "(" + String.join(" or ", branches) + ")";
@@ -295,7 +334,13 @@ final class PolicyRound {
         var target = table + dice.oneOf("", "", "_invoker") + " as x";
         var where = dice.percent(20) ? "" : " where " + condition(table, "x");
         var returning = dice.percent(50) ? " returning x.id, x.n" : "";
-        var set = dice.oneOf("n = 2", "n = x.n + 1", "tenant = 1", "who = current_user");
+        var set =
+                dice.oneOf(
+                        "n = 2",
+                        "n = x.n + 1",
+                        "tenant = 1",
+                        "id = x.id + 100",
+                        "who = current_user");
         var row =
                 "%d, %d, %d, current_user"
                         .formatted(dice.between(1, 40), dice.below(3), dice.below(6));

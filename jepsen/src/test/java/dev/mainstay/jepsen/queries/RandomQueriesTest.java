@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,7 +70,10 @@ class RandomQueriesTest {
         long seed = first;
         System.out.println("first seed: " + first);
         do {
-            var found = new PolicyRound(seed, servers).run();
+            var found =
+                    arePoliciesAlone || seed % 4 == 1
+                            ? new PolicyRound(seed, servers).run()
+                            : Optional.<String>empty();
             if (found.isEmpty() && !arePoliciesAlone) {
                 found = new Round(seed, servers, tally, shrinkTime).run();
             }

@@ -145,7 +145,7 @@ final class CreateIndex {
             var condition =
                     new StoredSqlWriter(ddl)
                             .condition(where, table.build(), DdlExpressionKind.INDEX_PREDICATE);
-            checkImmutable(condition, "index predicate");
+            checkImmutable(condition, "index predicate", table.owner);
             index.predicate = condition.text();
             references.addAll(condition.references(index.oid, table.oid));
         }
@@ -219,7 +219,7 @@ final class CreateIndex {
             collation = found.collation();
         } else if (expression != null) {
             var key = new StoredSqlWriter(ddl).key(expression, table.build());
-            checkImmutable(key, "index expression");
+            checkImmutable(key, "index expression", table.owner);
             type = key.expression().type();
             if (key.expression() instanceof Expr.Var plain && plain.attribute() > 0) {
                 // A column in parentheses is a column, and no expression.
@@ -286,9 +286,10 @@ final class CreateIndex {
         }
     }
 
-    private void checkImmutable(StoredSqlWriter.Stored text, String what) {
+    private void checkImmutable(StoredSqlWriter.Stored text, String what, int owner) {
         requireImmutable(text, what);
-        checkConstants(text.expression());
+        // The expression may call functions of the table's owner.
+        ddl.backend().runRestricted(owner, () -> checkConstants(text.expression()));
     }
 
     static void requireImmutable(StoredSqlWriter.Stored text, String what) {

@@ -50,7 +50,7 @@ public final class PolicyRewrite {
         this.env = env;
     }
 
-    /// Returns what depended on the session. The result is also valid after [#apply] has failed.
+    /// Returns what depended on the session.
     public PolicyChoices choices() {
         return choices.isEmpty() ? PolicyChoices.NONE : new PolicyChoices(List.copyOf(choices));
     }
