@@ -86,6 +86,10 @@ final class MentionedOids {
         }
         oids.addAll(relation.inheritance().parents());
         oids.addAll(relation.inheritance().parentParts().values());
+        var partitioning = relation.inheritance().key();
+        if (partitioning != null) {
+            partitioning.parts().forEach(part -> addCollation(part.collation()));
+        }
         for (var constraint : relation.constraints()) {
             var key = constraint.foreign();
             add(constraint.oid(), constraint.index(), key == null ? 0 : key.table());

@@ -267,6 +267,10 @@ public final class ObjectDependencies {
         if (relation.definition() != null) {
             add(rule(relation), self, DependencyType.INTERNAL);
         }
+        var partitioning = relation.inheritance().key();
+        if (partitioning != null) {
+            partitioning.parts().forEach(part -> onCollation(self, part.collation()));
+        }
         relation.columns().forEach(column -> add(relation, column));
         relation.constraints().forEach(constraint -> add(relation, constraint));
         relation.indexes().forEach(index -> add(relation, index));
