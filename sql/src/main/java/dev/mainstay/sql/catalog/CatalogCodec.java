@@ -32,6 +32,11 @@ public final class CatalogCodec {
     /// @param gate receives each feature that the object uses, and throws to refuse it
     static byte[] encode(CatalogObject object, Consumer<Feature> gate) {
         var to = new CatalogFieldWriter(gate).letter((char) FIRST);
+        write(to, object);
+        return to.toByteArray();
+    }
+
+    private static void write(CatalogFieldWriter to, CatalogObject object) {
         switch (object) {
             case Relation relation -> RelationCodec.write(to, relation);
             case Routine routine -> RoutineCodec.write(to, routine);
@@ -90,7 +95,6 @@ public final class CatalogCodec {
                             .number(e.owner())
                             .text(e.version());
         }
-        return to.toByteArray();
     }
 
     /// Returns the object, or null for the tombstone of a built-in object.
@@ -105,7 +109,11 @@ public final class CatalogCodec {
         var from =
                 new CatalogFieldReader(
                         ByteBuffer.wrap(value, offset + 1, value.length - offset - 1));
-        return switch ((char) DatabaseKeys.kind(key)) {
+        return read(from, (char) DatabaseKeys.kind(key));
+    }
+
+    private static CatalogObject read(CatalogFieldReader from, char kind) {
+        return switch (kind) {
             case CatalogPrefix.RELATION -> RelationCodec.read(from);
             case CatalogPrefix.ROUTINE -> RoutineCodec.read(from);
             case CatalogPrefix.OPERATOR -> UserOperator.read(from);
@@ -154,7 +162,7 @@ public final class CatalogCodec {
                             from.number(),
                             from.number(),
                             from.text());
-            default -> throw new IllegalStateException("unknown catalog object " + (char) key[1]);
+            default -> throw new IllegalStateException("unknown catalog object " + kind);
         };
     }
 

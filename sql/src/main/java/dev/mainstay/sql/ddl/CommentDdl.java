@@ -27,7 +27,7 @@ final class CommentDdl {
             new LargeObjectDdl(ddl).comment(statement.object(), statement.comment());
             return;
         }
-        var node = find(statement.objtype(), statement.object());
+        var node = find(statement.objtype(), statement.object(), statement.object().names());
         var text = statement.comment();
         if (text != null && !text.isEmpty()) {
             ddl.put(new Comment(node.catalog(), node.object(), node.column(), text));
@@ -39,8 +39,7 @@ final class CommentDdl {
         }
     }
 
-    private ObjectAddress find(ObjectType type, ObjectWithArgs object) {
-        var names = object.names();
+    private ObjectAddress find(ObjectType type, ObjectWithArgs object, List<String> names) {
         return switch (type) {
             case TABLE, VIEW, MATVIEW, SEQUENCE, INDEX, FOREIGN_TABLE ->
                     new ObjectAddress(BuiltInObjects.CLASS_RELATION, relation(type, names), 0);

@@ -31,6 +31,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// ALTER … OWNER TO and REASSIGN OWNED, and the list of what depends on a role.
 final class OwnershipDdl {
@@ -73,46 +74,11 @@ final class OwnershipDdl {
                         .forEach(policy ->
                                 add(catalog, owned, "target of ", PolicyDdl.address(policy)));
             }
+            var address = ownedBy(role, object);
+            if (address != null) {
+                add(catalog, owned, "owner of ", address);
+            }
             switch (object) {
-                case PgDatabase d when d.owner() == role ->
-                        add(
-                                catalog,
-                                owned,
-                                "owner of ",
-                                new ObjectAddress(BuiltInObjects.CLASS_DATABASE, d.oid(), 0));
-                case Extension e when e.owner() == role ->
-                        add(
-                                catalog,
-                                owned,
-                                "owner of ",
-                                new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, e.oid(), 0));
-                case UserOperator o when o.owner() == role ->
-                        add(catalog, owned, "owner of ", o.address());
-
-                case Collation c when c.owner() == role ->
-                        add(catalog, owned, "owner of ", c.address());
-                case Publication p when p.owner() == role ->
-                        add(catalog, owned, "owner of ", PublicationDdl.address(p));
-                case TextSearchObject s when s.owner() == role ->
-                        add(catalog, owned, "owner of ", s.address());
-                case Subscription s when s.owner() == role ->
-                        add(catalog, owned, "owner of ", SubscriptionDdl.address(s));
-                case Relation r when r.owner() == role ->
-                        add(catalog, owned, "owner of ", ObjectDependencies.relation(r.oid(), 0));
-                case Namespace n when n.owner() == role ->
-                        add(
-                                catalog,
-                                owned,
-                                "owner of ",
-                                new ObjectAddress(BuiltInObjects.CLASS_NAMESPACE, n.oid(), 0));
-                case Routine f when f.owner() == role ->
-                        add(catalog, owned, "owner of ", ObjectDependencies.procedure(f.oid()));
-                case UserType t when t.owner() == role ->
-                        add(
-                                catalog,
-                                owned,
-                                "owner of ",
-                                new ObjectAddress(BuiltInObjects.CLASS_TYPE, t.oid(), 0));
                 case Grants g when g.list().stream().anyMatch(x -> x.grantee() == role) ->
                         add(
                                 catalog,
@@ -128,6 +94,28 @@ final class OwnershipDdl {
         }
         defaults.addAll(0, owned.values());
         return defaults;
+    }
+
+    /// Returns an object's address if a role owns the object, else null.
+    private static @Nullable ObjectAddress ownedBy(int role, CatalogObject object) {
+        return switch (object) {
+            case PgDatabase d when d.owner() == role ->
+                    new ObjectAddress(BuiltInObjects.CLASS_DATABASE, d.oid(), 0);
+            case Extension e when e.owner() == role ->
+                    new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, e.oid(), 0);
+            case UserOperator o when o.owner() == role -> o.address();
+            case Collation c when c.owner() == role -> c.address();
+            case Publication p when p.owner() == role -> PublicationDdl.address(p);
+            case TextSearchObject s when s.owner() == role -> s.address();
+            case Subscription s when s.owner() == role -> SubscriptionDdl.address(s);
+            case Relation r when r.owner() == role -> ObjectDependencies.relation(r.oid(), 0);
+            case Namespace n when n.owner() == role ->
+                    new ObjectAddress(BuiltInObjects.CLASS_NAMESPACE, n.oid(), 0);
+            case Routine f when f.owner() == role -> ObjectDependencies.procedure(f.oid());
+            case UserType t when t.owner() == role ->
+                    new ObjectAddress(BuiltInObjects.CLASS_TYPE, t.oid(), 0);
+            default -> null;
+        };
     }
 
     /// Adds a line for an object. Ownership hides the owner's own privileges.
@@ -202,7 +190,6 @@ final class OwnershipDdl {
             new OperatorDdl(ddl).changeOwner(statement.object(), owner);
             return;
         }
-        var written = statement.object().type();
         if (statement.objectType() == ObjectType.FUNCTION
                 || statement.objectType() == ObjectType.AGGREGATE
                 || statement.objectType() == ObjectType.PROCEDURE
@@ -210,6 +197,11 @@ final class OwnershipDdl {
             new AlterRoutine(ddl).changeOwner(statement.objectType(), statement.object(), owner);
             return;
         }
+        alterType(statement, owner);
+    }
+
+    private void alterType(AlterOwnerStmt statement, int owner) {
+        var written = statement.object().type();
         if (written == null) {
             throw SqlException.unsupported(
                     "ALTER " + statement.objectType().keywords() + " … OWNER TO");

@@ -89,6 +89,13 @@ public final class SystemCatalog implements SystemTables {
         TextSearchTables.addTo(tables);
         ClusterTables.addTo(tables);
         SubscriptionTables.addTo(tables);
+        addServed(tables);
+        seeds(tables);
+        OperatorRows.addTo(tables);
+        return tables;
+    }
+
+    private static void addServed(Map<String, SystemScan.Table> tables) {
         for (var name :
                 new String[] {
                     "pg_cursors",
@@ -110,9 +117,6 @@ public final class SystemCatalog implements SystemTables {
         tables.put("ha.locks", served("ha.locks"));
         tables.put("ha.pg_stat_statements", served("ha.pg_stat_statements"));
         tables.put("ha.stat_statements", served("ha.stat_statements"));
-        seeds(tables);
-        OperatorRows.addTo(tables);
-        return tables;
     }
 
     private static void seeds(Map<String, SystemScan.Table> tables) {
