@@ -64,7 +64,7 @@ final class TargetTables {
     }
 
     /// Returns true if the view has an INSTEAD OF trigger for the command.
-    private static boolean hasTrigger(Relation view, Query.Command command) {
+    static boolean hasTrigger(Relation view, Query.Command command) {
         var event =
                 switch (command) {
                     case INSERT -> TriggerEvent.INSERT;

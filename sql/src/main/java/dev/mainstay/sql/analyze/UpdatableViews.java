@@ -101,6 +101,16 @@ final class UpdatableViews {
         var below =
                 switch (query.range.get(source - 1)) {
                     case RangeEntry.Table table -> base(table, entry);
+                    case RangeEntry.Subquery inner
+                            when inner.view() != 0
+                                    && TargetTables.hasTrigger(relation(inner.view()), command) ->
+                            throw SqlException.unsupported(
+                                            "writing through a view to a view with an INSTEAD OF"
+                                                    + " trigger")
+                                    .withHint(
+                                            "Give view \""
+                                                    + view.name()
+                                                    + "\" a trigger of its own.");
                     case RangeEntry.Subquery inner when inner.view() != 0 ->
                             open(relation(inner.view()), entry, isCascaded);
                     default ->

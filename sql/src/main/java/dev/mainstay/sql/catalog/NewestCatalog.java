@@ -160,6 +160,7 @@ public final class NewestCatalog {
                 rules.triggers(),
                 table.replicaIdentity(),
                 table.rowSecurity(),
-                table.inheritance());
+                table.inheritance(),
+                table.flags());
     }
 }

@@ -340,7 +340,8 @@ public final class PastCatalog {
                 r.triggers(),
                 r.replicaIdentity(),
                 r.rowSecurity(),
-                r.inheritance());
+                r.inheritance(),
+                r.flags());
     }
 
     private static UserType withOwner(UserType t, int owner) {

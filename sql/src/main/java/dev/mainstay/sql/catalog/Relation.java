@@ -56,7 +56,8 @@ public record Relation(
         List<Trigger> triggers,
         ReplicaIdentity replicaIdentity,
         RowSecurity rowSecurity,
-        Inheritance inheritance)
+        Inheritance inheritance,
+        TableFlags flags)
         implements CatalogObject {
 
     /// Creates a relation without triggers, and with the default replica identity.
@@ -103,7 +104,8 @@ public record Relation(
                 List.of(),
                 ReplicaIdentity.DEFAULT,
                 RowSecurity.NONE,
-                Inheritance.NONE);
+                Inheritance.NONE,
+                TableFlags.NONE);
     }
 
     /// A trigger of the relation.

@@ -81,7 +81,11 @@ final class RelationCodec {
                         relation.inheritance().equals(Inheritance.NONE)
                                 ? null
                                 : relation.inheritance(),
-                        InheritanceCodec::write);
+                        InheritanceCodec::write)
+                .since(Feature.TABLE_FLAGS)
+                .optional(
+                        relation.flags().equals(TableFlags.NONE) ? null : relation.flags(),
+                        TableFlags::write);
     }
 
     static Relation read(CatalogFieldReader from) {
@@ -109,8 +113,8 @@ final class RelationCodec {
                 Objects.requireNonNullElse(
                         from.optional(RelationCodec::identity), ReplicaIdentity.DEFAULT),
                 Objects.requireNonNullElse(from.optional(RowSecurity::read), RowSecurity.NONE),
-                Objects.requireNonNullElse(
-                        from.optional(InheritanceCodec::read), Inheritance.NONE));
+                Objects.requireNonNullElse(from.optional(InheritanceCodec::read), Inheritance.NONE),
+                Objects.requireNonNullElse(from.optional(TableFlags::read), TableFlags.NONE));
     }
 
     private static void identity(CatalogFieldWriter to, ReplicaIdentity identity) {

@@ -289,6 +289,9 @@ final class UserTypes {
                 0,
                 -1,
                 false,
-                new RecordCodec(relation.rowType(), List.copyOf(fields)));
+                new RecordCodec(
+                        relation.rowType(),
+                        List.copyOf(fields),
+                        relation.flags().hasShortValues()));
     }
 }

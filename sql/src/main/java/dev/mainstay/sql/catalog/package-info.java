@@ -5,9 +5,9 @@
 ///
 /// Start at [CatalogView] for reading, [CatalogEditor] for writing, and [Relation].
 ///
-/// - Descriptors: [CatalogObject], [Relation], [StoredSql], [Routine], [UserType], [Extension],
-///   [ExtensionMembers], [AggregateDefinition], [UserOperator], [UserCast], [PgDatabase],
-///   [Comment], [TableStatistics], [ObjectAddress], [DerivedOids].
+/// - Descriptors: [CatalogObject], [Relation], [TableFlags], [StoredSql], [Routine], [UserType],
+///   [Extension], [ExtensionMembers], [AggregateDefinition], [UserOperator], [UserCast],
+///   [PgDatabase], [Comment], [TableStatistics], [ObjectAddress], [DerivedOids].
 /// - Text search: [TextSearchObject], [BuiltInTextSearch].
 /// - Logical replication: [Publication], [PublicationMember], [PublicationCodec], [Subscription],
 ///   [SubscriptionCodec], [PublishedTable], [ReplicaIdentity].

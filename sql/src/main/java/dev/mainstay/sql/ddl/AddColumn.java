@@ -43,7 +43,7 @@ final class AddColumn {
         }
         var columns = new ColumnDdl(ddl, table.naming);
         columns.add(table.draft, definition);
-        new RowTypeUsers(ddl, table.draft.rowType).check(table.draft);
+        new RowTypeUsers(ddl, table.draft.rowType).prepareNewColumn(table.draft);
         AlterTableState.withoutErrorPosition(() -> columns.finish(table.draft, definition));
         table.store(columns.sequences);
         if (table.draft.storage != 0) {
@@ -61,7 +61,7 @@ final class AddColumn {
 
     /// Gives the existing rows of a child their value for a column that it has from its parent.
     void fillInherited(String name) {
-        new RowTypeUsers(ddl, table.draft.rowType).check(table.draft);
+        new RowTypeUsers(ddl, table.draft.rowType).prepareNewColumn(table.draft);
         if (table.draft.storage != 0) {
             fill(table.column(name), List.of());
         }

@@ -19,6 +19,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.IndexMethod;
+import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.type.TypeNames;
@@ -63,6 +64,12 @@ final class AlterColumnType {
         }
         if (column.identity() != IdentityKind.NONE) {
             new SequenceDdl(ddl).setType(column, table.draft.oid, changed.type);
+        }
+        if (table.draft.kind == RelationKind.COMPOSITE_TYPE) {
+            // No table stores values of the type, so nothing has to be cast.
+            checkUnused(column);
+            table.draft.columns.set(column.number() - 1, changed.build());
+            return;
         }
         // All actions see the rows as they were before the statement.
         var value = value(column, changed, action.def().rawDefault(), table.before);

@@ -110,8 +110,11 @@ final class AlterTableState {
                     new ParentLinks(ddl, draft).inherit(parent);
             case AlterTableCmd.DropInherit(var parent) ->
                     new ParentLinks(ddl, draft).disinherit(parent);
-            case AlterTableCmd.SwitchTrigger(var what, var name) ->
-                    TriggerDdl.setFiring(draft, what, name);
+            case AlterTableCmd.SwitchTrigger(var what, var name) -> {
+                new TableFlagDdl(ddl, draft).switchForeignKeys(what);
+                TriggerDdl.setFiring(draft, what, name);
+            }
+            case AlterTableCmd.ClusterOn(var name) -> new TableFlagDdl(ddl, draft).clusterOn(name);
             case AlterTableCmd.RowSecurity(var what) -> PolicyDdl.setSwitch(draft, what);
             default -> new InapplicableActions().apply(action);
         }

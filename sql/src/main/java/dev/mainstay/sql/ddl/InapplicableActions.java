@@ -24,11 +24,7 @@ final class InapplicableActions {
                             "access method \"" + name + "\" does not exist");
                 }
             }
-            case AlterTableCmd.ClusterOn(var name) -> {
-                if (name != null) {
-                    throw SqlException.unsupported("CLUSTER ON");
-                }
-            }
+
             case AlterTableCmd.OfType _ -> throw SqlException.unsupported("ALTER TABLE … OF");
 
             case AlterTableCmd.GenericOptions _ -> throw SqlException.unsupported("OPTIONS");

@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.RelationKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -80,6 +81,8 @@ final class RecursiveAlter {
             case AlterTableCmd.AddConstraint(var constraint) -> constraint.fk() == null;
             case AlterTableCmd.DropConstraint drop -> isInheritable(drop.name());
             case AlterTableCmd.ValidateConstraint(var name) -> isInheritable(name);
+            case AlterTableCmd.SwitchTrigger trigger ->
+                    trigger.name() == null && root.kind() == RelationKind.PARTITIONED_TABLE;
             default -> false;
         };
     }

@@ -12,6 +12,7 @@ import dev.mainstay.sql.catalog.Relation.Sequence;
 import dev.mainstay.sql.catalog.Relation.Trigger;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
 import dev.mainstay.sql.catalog.RowSecurity;
+import dev.mainstay.sql.catalog.TableFlags;
 import dev.mainstay.sql.kind.RelationKind;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,6 +48,8 @@ final class RelationDraft {
     Map<String, String> options = new LinkedHashMap<>();
     ReplicaIdentity replicaIdentity = ReplicaIdentity.DEFAULT;
     RowSecurity rowSecurity = RowSecurity.NONE;
+
+    TableFlags flags = TableFlags.NONE;
 
     /// The fields of [Inheritance].
     final List<Integer> parents = new ArrayList<>();
@@ -91,6 +94,7 @@ final class RelationDraft {
         replicaIdentity = relation.replicaIdentity();
         rowSecurity = relation.rowSecurity();
         version = relation.version();
+        flags = relation.flags();
         var inheritance = relation.inheritance();
         parents.addAll(inheritance.parents());
         partitionKey = inheritance.key();
@@ -126,7 +130,8 @@ final class RelationDraft {
                 List.copyOf(triggers),
                 replicaIdentity,
                 rowSecurity,
-                inheritance());
+                inheritance(),
+                flags);
     }
 
     /// Leaves out what is known about parts that were dropped.

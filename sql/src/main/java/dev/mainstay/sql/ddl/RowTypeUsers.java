@@ -6,6 +6,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.PgType;
+import java.util.List;
 
 /// Finds stored columns that contain values of a type. Such a column keeps the type's relation from
 /// changing its columns.
@@ -31,6 +32,30 @@ final class RowTypeUsers {
             for (var column : other.columns()) {
                 if (isUsedBy(column)) {
                     throw refusal(relation, other.name() + "." + column.name());
+                }
+            }
+        }
+    }
+
+    /// Lets stored values of the relation's row type lack a column that is being added. Throws
+    /// 0A000 if the column has a default, as PostgreSQL does, or if such values are keys of an
+    /// index.
+    void prepareNewColumn(RelationDraft relation) {
+        var added = relation.columns.getLast();
+        for (var other :
+                rowType == 0 ? List.<Relation>of() : ddl.view().relationsUsingType(rowType)) {
+            for (var column : other.storage() == 0 ? List.<Relation.Column>of() : other.columns()) {
+                if (!isUsedBy(column)) {
+                    continue;
+                }
+                if (added.defaultText() != null || added.isNotNull() || column.missing() != null) {
+                    throw refusal(relation, other.name() + "." + column.name());
+                }
+                relation.flags = relation.flags.withShortValues();
+            }
+            for (var index : other.indexes()) {
+                if (index.parts().stream().anyMatch(part -> uses(part.type()))) {
+                    throw refusal(relation, other.name() + "." + index.name());
                 }
             }
         }

@@ -14,7 +14,8 @@
 /// - Tables: [CreateTable], [ColumnDdl], [ColumnTypes], [LikeClause], [Truncate], [TableRebuild],
 ///   [TemporaryObjects], [OnCommitActions].
 /// - ALTER TABLE: [AlterTable], [AlterTableState], [AlterTablePasses], [AddColumn],
-///   [AlterColumnType], [TypeWidening], [ColumnActions], [InapplicableActions], [RowTypeUsers].
+///   [AlterColumnType], [TypeWidening], [ColumnActions], [InapplicableActions], [TableFlagDdl],
+///   [RowTypeUsers].
 /// - Constraints and indexes: [KeyConstraintDdl], [KeyFromIndex], [CheckConstraintDdl],
 ///   [ForeignKeyDdl], [CreateIndex], [AlterIndex], [Reindex], [FunctionIndexes], [OperatorClasses],
 ///   [ConcurrentIndexes], [IndexPhases], [ExclusionDdl].

@@ -55,7 +55,7 @@ final class IndexTables {
                         .flag(index.isPrimary())
                         .flag(index.isExclusion())
                         .flag(!table.isDeferrable(index))
-                        .flag(false)
+                        .flag(table.flags().clusteredIndex() == index.oid())
                         .flag(index.isValid())
                         .flag(false)
                         .flag(index.isReady())

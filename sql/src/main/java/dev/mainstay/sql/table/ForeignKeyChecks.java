@@ -162,6 +162,11 @@ final class ForeignKeyChecks {
                 }
             }
         }
+        var disabled = table.flags().disabledKeys();
+        if (!disabled.isEmpty()) {
+            own = own.stream().filter(key -> !disabled.contains(key.oid())).toList();
+            references.removeIf(reference -> disabled.contains(reference.constraint.oid()));
+        }
         boolean areDisabled =
                 (!own.isEmpty() || !references.isEmpty()) && execution.env().isReplicaSession();
         return areDisabled

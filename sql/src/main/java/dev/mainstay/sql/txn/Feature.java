@@ -81,6 +81,9 @@ public enum Feature {
 
     /// Values of `ctid`, which tables may store, and rows that carry their `xmin`.
     SYSTEM_COLUMNS(3, "this system column"),
+
+    /// Disabled foreign keys, CLUSTER ON, and new columns of a row type that tables store.
+    TABLE_FLAGS(3, "this form of ALTER"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

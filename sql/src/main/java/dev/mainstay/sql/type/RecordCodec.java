@@ -15,7 +15,13 @@ import org.jspecify.annotations.Nullable;
 /// The codec of one composite type, or of `record`, whose values carry their own field types.
 ///
 /// A dropped column remains as a null field of type void. The text and binary formats omit it.
-public record RecordCodec(int type, List<Field> fields) implements Codec {
+///
+/// @param acceptsShort whether a binary value may lack its last fields, which are then null
+public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) implements Codec {
+
+    public RecordCodec(int type, List<Field> fields) {
+        this(type, fields, false);
+    }
 
     public record Field(PgType type, int typmod) {}
 
@@ -91,7 +97,7 @@ public record RecordCodec(int type, List<Field> fields) implements Codec {
     private PgRecord read(ByteBuffer in) {
         int expected = (int) fields.stream().filter(field -> !isDropped(field.type())).count();
         int count = in.getInt();
-        if (count != expected) {
+        if (count != expected && !(acceptsShort && count >= 0 && count < expected)) {
             throw new SqlException(
                     SqlState.DATATYPE_MISMATCH,
                     "wrong number of columns: %d, expected %d".formatted(count, expected));
@@ -99,7 +105,7 @@ public record RecordCodec(int type, List<Field> fields) implements Codec {
         @Nullable Object[] values = new @Nullable Object[fields.size()];
         for (int i = 0; i < values.length; i++) {
             var field = fields.get(i);
-            if (isDropped(field.type())) {
+            if (isDropped(field.type()) || count-- <= 0) {
                 continue;
             }
             int oid = in.getInt();

@@ -125,7 +125,7 @@ final class ArrayAndRowEvaluators {
     /// show.
     private static List<Expr> withDroppedFields(Expr.Row row, ExpressionCompiler compiler) {
         var parts = new ArrayList<>(row.fields());
-        if (compiler.type(row.type()).codec() instanceof RecordCodec(_, var declared)
+        if (compiler.type(row.type()).codec() instanceof RecordCodec(_, var declared, _)
                 && declared.size() == parts.size()) {
             for (int i = 0; i < parts.size(); i++) {
                 if (declared.get(i).type().oid() == Oids.VOID) {
