@@ -27,7 +27,7 @@ final class CommentDdl {
             new LargeObjectDdl(ddl).comment(statement.object(), statement.comment());
             return;
         }
-        var node = find(statement.objtype(), statement.object(), statement.object().names());
+        var node = find(statement.objtype(), statement.object());
         var text = statement.comment();
         if (text != null && !text.isEmpty()) {
             ddl.put(new Comment(node.catalog(), node.object(), node.column(), text));
@@ -39,19 +39,15 @@ final class CommentDdl {
         }
     }
 
-    private ObjectAddress find(ObjectType type, ObjectWithArgs object, List<String> names) {
+    private ObjectAddress find(ObjectType type, ObjectWithArgs object) {
+        var names = object.names();
         return switch (type) {
             case TABLE, VIEW, MATVIEW, SEQUENCE, INDEX, FOREIGN_TABLE ->
                     new ObjectAddress(BuiltInObjects.CLASS_RELATION, relation(type, names), 0);
             case COLUMN -> column(names);
             case TABCONSTRAINT -> constraint(names);
             case DOMCONSTRAINT -> domainConstraint(object);
-            case TRIGGER -> {
-                var found = get(names.subList(0, names.size() - 1));
-                ddl.permissions().checkOwner(found, "relation");
-                var trigger = TriggerDdl.get(found.relation(), names.getLast());
-                yield new ObjectAddress(BuiltInObjects.CLASS_TRIGGER, trigger.oid(), 0);
-            }
+            case TRIGGER -> trigger(names);
             case POLICY -> policy(names);
             case TYPE, DOMAIN -> {
                 var written = object.type();
@@ -101,6 +97,13 @@ final class CommentDdl {
                             0);
             default -> throw SqlException.unsupported("COMMENT ON " + type.keywords());
         };
+    }
+
+    private ObjectAddress trigger(List<String> names) {
+        var found = get(names.subList(0, names.size() - 1));
+        ddl.permissions().checkOwner(found, "relation");
+        var trigger = TriggerDdl.get(found.relation(), names.getLast());
+        return new ObjectAddress(BuiltInObjects.CLASS_TRIGGER, trigger.oid(), 0);
     }
 
     private void checkTypeOwner(int type) {
