@@ -126,6 +126,11 @@ class RandomIndexMethodsTest {
                             "v @> ‹V›;v <@ ‹V›;v && ‹V› and n ‹order› 2;v = ‹V›;v && array(select"
                                     + " generate_series(3, 99))"),
                     new Kind(
+                            "hstore",
+                            "gin (v)",
+                            "'';'‹key›=>‹element›';'‹key›=>‹element›, ‹key›=>‹word›'",
+                            "v @> ‹V›;v ? '‹key›';v ?| '{‹key›,NULL}';v ?& '{‹key›,‹key›,NULL}'"),
+                    new Kind(
                             "tsvector",
                             "gin (v)",
                             VECTOR,
@@ -245,8 +250,9 @@ class RandomIndexMethodsTest {
                 var session = server.connect()) {
             run(
                     session,
-                    "create extension pg_trgm; create extension btree_gin; create extension"
-                        + " btree_gist; set timezone = 'Europe/Berlin'; set enable_seqscan = off");
+                    "create extension pg_trgm; create extension hstore; create extension btree_gin;"
+                            + " create extension btree_gist; set timezone = 'Europe/Berlin'; set"
+                            + " enable_seqscan = off");
             both(session, "create table ‹T› (k int primary key, n int, v " + kind.type + ")");
             both(
                     session,

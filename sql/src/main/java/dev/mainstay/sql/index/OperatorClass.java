@@ -3,7 +3,6 @@ package dev.mainstay.sql.index;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.ExtensionMembers;
-import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.BuiltInCasts;
 import dev.mainstay.sql.kind.CastContext;
 import dev.mainstay.sql.kind.CastMethod;
@@ -171,7 +170,7 @@ public record OperatorClass(
             return new TrigramTokenizer();
         }
         if (isInverted && input == Oids.HSTORE) {
-            throw SqlException.unsupported("operator class " + name);
+            return new HstoreTokenizer();
         }
         // The class decides how texts compare, as `bpchar_ops` does for a `varchar`.
         return new ScalarTokenizer(

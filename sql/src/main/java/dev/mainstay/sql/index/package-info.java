@@ -4,7 +4,8 @@
 ///
 /// - Tokens and queries: [TokenIndex], [TokenBytes], [TokenQuery], [TokenSearch].
 /// - Operator classes: [OperatorClass], [Tokenizer], [ScalarTokenizer], [ArrayTokenizer],
-///   [JsonbTokenizer], [RangeTokenizer], [InetTokenizer], [LexemeTokenizer], [TrigramTokenizer].
+///   [JsonbTokenizer], [RangeTokenizer], [InetTokenizer], [LexemeTokenizer], [TrigramTokenizer],
+///   [HstoreTokenizer].
 /// - Exclusion constraints: [ExclusionLocks].
 @NullMarked
 package dev.mainstay.sql.index;

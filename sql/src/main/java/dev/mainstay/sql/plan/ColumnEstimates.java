@@ -29,12 +29,14 @@ final class ColumnEstimates {
     private static final int SIGNIFICANT_CHARACTERS = 7;
 
     private final QueryLevel level;
+    final SampledSelectivity sampled;
 
     /// The number of distinct values that is assumed for each expression of an index.
     private final Map<Expr, Double> indexed = new HashMap<>();
 
     ColumnEstimates(QueryLevel level) {
         this.level = level;
+        sampled = new SampledSelectivity(level.planning.context);
     }
 
     private @Nullable Relation relation(Expr.Var column) {
@@ -88,6 +90,10 @@ final class ColumnEstimates {
         for (int i = 0; i < index.expressions().size(); i++) {
             var key = inner(index.expressions().get(i));
             if (key instanceof Expr.Var) {
+                var statistics = index.index().isBtree() ? null : column(key);
+                if (statistics != null) {
+                    sampled.addColumn(key, statistics);
+                }
                 continue;
             }
             double rows = rows(index.relation());

@@ -164,6 +164,10 @@ final class Selectivity {
                     ? equal(left, right)
                     : Objects.requireNonNullElse(estimated(call), DEFAULT_RANGE);
         }
+        var sampled = estimates.sampled.of(call);
+        if (sampled != null) {
+            return sampled;
+        }
         return switch (BuiltInOperators.get(call.operator()).name()) {
             case "<>" -> Math.max(0, 1 - equal(left, right) - estimates.knownNulls(left));
             case "~~", "~~*", "~", "~*", "^@" -> matching(call);

@@ -100,8 +100,8 @@ final class ExclusionCheck implements IndexWriter {
         if (values == null) {
             return;
         }
-        if (!index.isDeferrable()) {
-            check(key, values);
+        if (!index.isDeferrable()) { var writer = transaction.writerLocks();
+if (!writer.isRemote() || !writer.requestAllThenCheck(wanted(values), () -> checkStored(key))) { check(key, values); }
             return;
         }
         // The first writer keeps its place: the check of a later writer waits for these locks.
@@ -187,18 +187,18 @@ final class ExclusionCheck implements IndexWriter {
         }
     }
 
-    private Runnable lock(@Nullable Object[] values, LockWait wait) {
+    private Runnable lock(@Nullable Object[] values, LockWait wait) { return transaction.writerLocks().lockAll(wanted(values), wait); }
+
+private List<WriterLocks.Wanted> wanted(@Nullable Object[] values) {
         var prefix = TableLayout.prefix(index.storage());
         var wanted = new ArrayList<WriterLocks.Wanted>();
         if (!transaction.isPrivate(prefix)) {
             for (var lock : locks.of(values)) {
                 wanted.add(
-                        new WriterLocks.Wanted(
-                                TokenBytes.concat(prefix, lock.key()),
-                                lock.isExclusive() ? RowLockMode.UPDATE : RowLockMode.KEY_SHARE));
+                        new WriterLocks.Wanted(TokenBytes.concat(prefix, lock.key()), lock.mode()));
             }
         }
-        return transaction.writerLocks().lockAll(wanted, wait);
+        return wanted;
     }
 
     private @Nullable Conflict find(byte @Nullable [] own, @Nullable Object[] values) {

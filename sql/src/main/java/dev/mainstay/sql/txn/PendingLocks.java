@@ -50,7 +50,16 @@ final class PendingLocks {
         return store.term() == 0 && isLarge() && send(key, strength, check);
     }
 
-    private boolean isLarge() {
+    /// See [WriterLocks#requestAllThenCheck].
+boolean addAllIfLarge(List<LockRequest> requests, Runnable check) {
+if (store.term() != 0 || !isLarge()) { return false; }
+for (var request : requests) { var _ = transaction.locks.takePipelined(request); }
+checks.add(check);
+if (checks.size() == MAX) { settle(); }
+return true;
+}
+
+private boolean isLarge() {
         roundTrips = Math.min(roundTrips + 1, LARGE + 1);
         return roundTrips > LARGE;
     }

@@ -12,7 +12,11 @@ public enum RowLockMode {
     /// UPDATE, held by a transaction that deletes the row or changes one of its keys.
     REMOVAL(5),
     /// NO_KEY_UPDATE, held by a transaction that updates the row.
-    REWRITE(6);
+    REWRITE(6),
+    /// Conflicts only with SECOND_SIDE. Both are for the keys of exclusion constraints, which are
+    /// no rows.
+    FIRST_SIDE(7),
+    SECOND_SIDE(8);
 
     private final int mode;
 

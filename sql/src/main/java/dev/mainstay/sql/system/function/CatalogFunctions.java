@@ -10,6 +10,7 @@ public final class CatalogFunctions {
     public static void register(Builtins builtins) {
         AclFunctions.register(builtins);
         ColumnTypeFunctions.register(builtins);
+        IndexMethodFunctions.register(builtins);
         DefinitionFunctions.register(builtins);
         CollationFunctions.register(builtins);
         CommentFunctions.register(builtins);

@@ -44,7 +44,9 @@ public record LockRequest(Key key, int mode) {
         bits(2, 3, 4, 5, 6),
         bits(1, 2, 3, 4, 5, 6),
         bits(0, 1, 2, 3, 4, 5, 6),
-        bits(0, 2, 3, 4, 5, 6)
+        bits(0, 2, 3, 4, 5, 6),
+        bits(8),
+        bits(7)
     };
 
     /// REMOVAL and REWRITE.

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// merged on a thread of their own, because callers hold locks that all sessions need.
 public final class SpilledLocks implements AutoCloseable {
 
-    private static final int MODE_BITS = 8;
+    private static final int MODE_BITS = 9;
     private static final int ALL_MODES = (1 << MODE_BITS) - 1;
 
     private final SpillMap changes;
