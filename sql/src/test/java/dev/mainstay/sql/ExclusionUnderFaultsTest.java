@@ -117,6 +117,17 @@ class ExclusionUnderFaultsTest {
         assertThat(here.ask("commit")).isEqualTo("COMMIT\n");
     }
 
+    @Test
+    void aLargeStatementOfAFollower_findsALateConflict() {
+        here.ask("insert into booking values (0, 1, '[1504,1506)')");
+        there.ask("set lock_timeout = 0");
+        var load =
+                "insert into booking select i, %d, int4range(10 * i, 10 * i + 5)"
+                        + " from generate_series(1, 200) i";
+        assertThat(there.ask(load.formatted(1))).contains("! 23P01");
+        assertThat(there.ask(load.formatted(2))).isEqualTo("INSERT 0 200\n");
+    }
+
     /// A second writer waits exactly if the first one's commit makes it fail.
     @ParameterizedTest
     @CsvSource(

@@ -100,8 +100,12 @@ final class ExclusionCheck implements IndexWriter {
         if (values == null) {
             return;
         }
-        if (!index.isDeferrable()) { var writer = transaction.writerLocks();
-if (!writer.isRemote() || !writer.requestAllThenCheck(wanted(values), () -> checkStored(key))) { check(key, values); }
+        if (!index.isDeferrable()) {
+            var writer = transaction.writerLocks();
+            if (!writer.isRemote()
+                    || !writer.requestAllThenCheck(wanted(values), () -> checkStored(key))) {
+                check(key, values);
+            }
             return;
         }
         // The first writer keeps its place: the check of a later writer waits for these locks.
@@ -187,9 +191,11 @@ if (!writer.isRemote() || !writer.requestAllThenCheck(wanted(values), () -> chec
         }
     }
 
-    private Runnable lock(@Nullable Object[] values, LockWait wait) { return transaction.writerLocks().lockAll(wanted(values), wait); }
+    private Runnable lock(@Nullable Object[] values, LockWait wait) {
+        return transaction.writerLocks().lockAll(wanted(values), wait);
+    }
 
-private List<WriterLocks.Wanted> wanted(@Nullable Object[] values) {
+    private List<WriterLocks.Wanted> wanted(@Nullable Object[] values) {
         var prefix = TableLayout.prefix(index.storage());
         var wanted = new ArrayList<WriterLocks.Wanted>();
         if (!transaction.isPrivate(prefix)) {

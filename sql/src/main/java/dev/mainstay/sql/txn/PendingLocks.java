@@ -51,15 +51,21 @@ final class PendingLocks {
     }
 
     /// See [WriterLocks#requestAllThenCheck].
-boolean addAllIfLarge(List<LockRequest> requests, Runnable check) {
-if (store.term() != 0 || !isLarge()) { return false; }
-for (var request : requests) { var _ = transaction.locks.takePipelined(request); }
-checks.add(check);
-if (checks.size() == MAX) { settle(); }
-return true;
-}
+    boolean addAllIfLarge(List<LockRequest> requests, Runnable check) {
+        if (store.term() != 0 || !isLarge()) {
+            return false;
+        }
+        for (var request : requests) {
+            var _ = transaction.locks.takePipelined(request);
+        }
+        checks.add(check);
+        if (checks.size() == MAX) {
+            settle();
+        }
+        return true;
+    }
 
-private boolean isLarge() {
+    private boolean isLarge() {
         roundTrips = Math.min(roundTrips + 1, LARGE + 1);
         return roundTrips > LARGE;
     }

@@ -73,7 +73,11 @@ public final class WriterLocks {
 
     /// A lock on a key that is never stored.
     @SuppressWarnings("ArrayRecordComponent") // never compared or changed
-    public record Wanted(byte[] key, RowLockMode mode) { LockRequest request() { return new LockRequest(Key.wrap(key), mode.mode()); } }
+    public record Wanted(byte[] key, RowLockMode mode) {
+        LockRequest request() {
+            return new LockRequest(Key.wrap(key), mode.mode());
+        }
+    }
 
     /// Takes locks, with one round trip to a remote leader if they are free. Otherwise it waits for
     /// them in their order or, with [LockWait#NEVER], takes none. Returns an action that releases
@@ -100,16 +104,17 @@ public final class WriterLocks {
         return () -> locks.reduce(before);
     }
 
-    /// Requests locks without waiting for the replies. Returns false and requests nothing if that would
-/// save few round trips.
-///
-/// @param check runs before [Transaction#awaitPipelinedLocks] returns, and must call [#lockAll],
-///   since some requests may not have been sent
-public boolean requestAllThenCheck(List<Wanted> wanted, Runnable check) {
-return transaction.pendingLocks.addAllIfLarge(wanted.stream().map(Wanted::request).toList(), check);
-}
+    /// Requests locks without waiting for the replies. Returns false and requests nothing if that
+    /// would save few round trips.
+    ///
+    /// @param check runs before [Transaction#awaitPipelinedLocks] returns, and must call
+    ///   [#lockAll], since some requests may not have been sent
+    public boolean requestAllThenCheck(List<Wanted> wanted, Runnable check) {
+        return transaction.pendingLocks.addAllIfLarge(
+                wanted.stream().map(Wanted::request).toList(), check);
+    }
 
-/// Whether locks are granted by another node.
+    /// Whether locks are granted by another node.
     public boolean isRemote() {
         return store.term() == 0;
     }
