@@ -202,7 +202,7 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
         }
         var text = new StringBuilder("BEGIN ATOMIC\n");
         for (var query : analyze(source, routine)) {
-            text.append(deparser.statement(query).replace("\n", "\n ")).append(";\n");
+            text.append(deparser.statement(query)).append(";\n");
         }
         return text.append("END").toString();
     }

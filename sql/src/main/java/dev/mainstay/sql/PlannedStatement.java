@@ -44,6 +44,7 @@ record PlannedStatement(
         ReadProof proof,
         PolicyChoices policies,
         long made,
+        long planningNanos,
         @Nullable Analysis past)
         implements Prepared {
 
@@ -76,6 +77,7 @@ record PlannedStatement(
                 List.of(),
                 ReadProof.FIRST,
                 policies,
+                0,
                 0,
                 null);
     }

@@ -38,8 +38,6 @@ import dev.mainstay.sql.memory.HeapUser;
 import dev.mainstay.sql.parse.NormalizedStatement;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.plan.Planner;
-import dev.mainstay.sql.plan.explain.Explain;
-import dev.mainstay.sql.plan.explain.ExplainOptions;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.policy.PolicyRewrite;
 import dev.mainstay.sql.query.Expr;
@@ -79,7 +77,6 @@ import org.jspecify.annotations.Nullable;
 /// and plans are cached by statement text for all sessions. Thread-safe.
 public final class SqlEngine implements Engine {
 
-    private static final double MILLI = 1e6;
     private static final long TEXT_BYTES_KEPT = 32 << 20;
 
     /// The most bytes of syntax tree per character of text.
@@ -435,30 +432,10 @@ public final class SqlEngine implements Engine {
             Prepared prepared,
             @Nullable Object[] arguments,
             StatementContext work) {
-        var options = ExplainOptions.DEFAULT;
-        for (var option : statement.options()) {
-            try {
-                options = options.with(option.defname(), option.text());
-            } catch (SqlException e) {
-                throw e.at(option.location() + 1);
-            }
-        }
-        var plan = planner.planToRun((PlannedStatement) prepared, arguments, work);
-        if (!options.isAnalyze()) {
-            return Explain.lines(plan, work.env().catalog(), options, null, Explain.Times.NONE);
-        }
-        long start = System.nanoTime();
-        try (var execution = execution(arguments, work)) {
-            execution.measure();
-            try (var rows = Executor.open(plan, execution)) {
-                while (rows.next() != null) {}
-            }
-            return Explain.lines(
-                    plan,
-                    work.env().catalog(),
-                    options,
-                    step -> StepMeasurements.of(execution.statistics(step)),
-                    new Explain.Times(0, (System.nanoTime() - start) / MILLI));
-        }
+        return new ExplainRun(statement, work)
+                .lines(
+                        (PlannedStatement) prepared,
+                        planned -> planner.planToRun(planned, arguments, work),
+                        () -> execution(arguments, work));
     }
 }

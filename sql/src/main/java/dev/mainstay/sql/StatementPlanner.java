@@ -99,6 +99,7 @@ final class StatementPlanner {
         var inliner = new SqlFunctionInliner(catalog, env.formats());
         var context = new SessionPlanContext(env, tables, inliner, new Object[0]);
         var policies = new PolicyRewrite(env);
+        long start = System.nanoTime();
         inliner.expandFrom(query);
         policies.apply(query);
         try {
@@ -126,6 +127,7 @@ final class StatementPlanner {
                     StrictReadExemptions.needed(statement, query, plan, catalog),
                     policies.choices(),
                     System.nanoTime(),
+                    System.nanoTime() - start,
                     past);
         } catch (SqlException e) {
             // An interrupt must not be cached as the statement's plan.

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Converts the statistics of an executed plan step into the figures of EXPLAIN ANALYZE.
 final class StepMeasurements {
 
-    private static final double MILLI = 1e6;
+    static final double MILLI = 1e6;
+    private static final int BLOCK = 8192;
 
     private StepMeasurements() {}
 
@@ -23,7 +24,12 @@ final class StepMeasurements {
                 actual.totalNanos / MILLI / actual.loops,
                 (double) actual.rows / actual.loops,
                 actual.loops,
-                notes(actual));
+                notes(actual),
+                new ActualFigures.Usage(
+                        Math.ceilDiv(actual.tempRead, BLOCK),
+                        Math.ceilDiv(actual.tempWritten, BLOCK),
+                        actual.keysWritten,
+                        actual.bytesWritten));
     }
 
     private static Map<String, String> notes(StepStatistics actual) {

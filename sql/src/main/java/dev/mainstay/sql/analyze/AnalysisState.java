@@ -137,6 +137,12 @@ final class AnalysisState {
                 : variables.collation(parameter.number());
     }
 
+    /// Returns whether a statement that writes is kept as it was written, for the deparser: without
+    /// defaults, and with a view as its target.
+    boolean keepsWrites() {
+        return !expandsViews;
+    }
+
     int resolve(TypeName name) {
         return TypeResolver.resolve(name, catalog, searchPath).type();
     }

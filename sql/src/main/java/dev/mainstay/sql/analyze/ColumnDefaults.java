@@ -30,6 +30,15 @@ final class ColumnDefaults {
             checkComputedDefaults(table.view());
         }
         query.targets.forEach(target -> query.writtenColumns.add(target.attribute()));
+        if (scope.analysis.keepsWrites()) {
+            if (isInsert) {
+                query.overriding.add(
+                        override == OverridingKind.NOT_SET
+                                ? ""
+                                : override.name().replace("_VALUE", ""));
+            }
+            return;
+        }
         var completed = new ArrayList<Target>();
         for (var column : relation.columns()) {
             if (column.isDropped()) {
@@ -82,6 +91,9 @@ final class ColumnDefaults {
     /// Returns the assignments of ON CONFLICT DO UPDATE with DEFAULT replaced.
     static List<Target> assignments(
             AnalysisState analysis, Relation relation, List<Target> targets) {
+        if (analysis.keepsWrites()) {
+            return targets;
+        }
         var completed = new ArrayList<Target>(targets.size());
         for (var target : targets) {
             var column = relation.column(target.attribute());

@@ -53,7 +53,9 @@ final class InsertAnalyzer {
         scope.namespace.clear();
         scope.namespace.add(table.item());
         var conflict = insert.onConflictClause();
-        if (conflict != null && table.relation().kind() == RelationKind.VIEW) {
+        if (conflict != null
+                && table.relation().kind() == RelationKind.VIEW
+                && !scope.analysis.keepsWrites()) {
             throw SqlException.unsupported("ON CONFLICT on a view with triggers");
         }
         if (conflict != null) {
@@ -195,7 +197,9 @@ final class InsertAnalyzer {
             }
         }
         setTargets(assigned(row));
-        TargetListAnalyzer.resolveUnknowns(scope, query.targets);
+        if (!scope.analysis.keepsWrites()) {
+            TargetListAnalyzer.resolveUnknowns(scope, query.targets);
+        }
     }
 
     private void fromValues(SelectStmt select) {
@@ -278,6 +282,7 @@ final class InsertAnalyzer {
         for (int i = 0; i < row.size(); i++) {
             var place = places.get(i);
             UpdateAnalyzer.addTarget(
+                    scope,
                     targets,
                     new Target(row.get(i), place.name(), 0, false, place.attribute(), 0, 0));
         }

@@ -201,7 +201,10 @@ final class OnConflictAnalyzer {
                     && column.attribute() > 0) {
                 columns.add(column.attribute());
             } else {
-                expressions.add(CanonicalExpressions.strip(expression));
+                expressions.add(
+                        scope.analysis.keepsWrites()
+                                ? expression
+                                : CanonicalExpressions.strip(expression));
             }
         }
     }

@@ -67,8 +67,16 @@ public final class SupportFunctions {
             if (known.argumentTypes().size() == count) {
                 int[] declared =
                         known.argumentTypes().stream().mapToInt(Integer::intValue).toArray();
-                if (analysis.coercions.canCoerce(
-                        binding(arguments, declared), declared, count, Context.IMPLICIT)) {
+                // An argument of type anyarray says nothing about its elements.
+                int[] given =
+                        IntStream.range(0, count)
+                                .map(i ->
+                                        declared[i] == Oids.ANYARRAY
+                                                        && arguments.get(i) == Oids.ANYARRAY
+                                                ? Oids.UNKNOWN
+                                                : arguments.get(i))
+                                .toArray();
+                if (analysis.coercions.canCoerce(given, declared, count, Context.IMPLICIT)) {
                     candidates.add(new OverloadCandidate(known.oid(), declared));
                 }
             }
@@ -89,13 +97,17 @@ public final class SupportFunctions {
         if (procedure.returnsSet()) {
             throw mismatch(name, arguments, "returns a set");
         }
+        int[] bound = binding(arguments, best.types());
+        var parameters =
+                procedure.argumentTypes().stream()
+                        .map(type -> resolved(type, bound, procedure))
+                        .toList();
         for (int i = 0; i < count; i++) {
-            if (!isBinaryCoercible(actual[i], best.types()[i])) {
-                throw mismatch(name, procedure.argumentTypes(), "requires run-time type coercion");
+            if (bound[i] != Oids.UNKNOWN && !isBinaryCoercible(actual[i], parameters.get(i))) {
+                throw mismatch(name, parameters, "requires run-time type coercion");
             }
         }
-        return new Found(
-                procedure, result(procedure, binding(arguments, best.types()), best.types()));
+        return new Found(procedure, resolved(procedure.returnType(), bound, procedure));
     }
 
     /// Hides the arguments that are their parameter's polymorphic type, because they bind nothing.
@@ -108,17 +120,21 @@ public final class SupportFunctions {
                 .toArray();
     }
 
-    private int result(Procedure procedure, int[] actual, int[] declared) {
-        boolean isBound =
+    /// Resolves a polymorphic type of the function if an argument binds its family.
+    private int resolved(int type, int[] actual, Procedure procedure) {
+        var declared = procedure.argumentTypes();
+        var binding =
                 IntStream.range(0, actual.length)
-                        .anyMatch(i ->
+                        .filter(i ->
                                 actual[i] != Oids.UNKNOWN
-                                        && PolymorphicTypes.areRelated(
-                                                declared[i], procedure.returnType()));
-        return isBound
-                ? Polymorphism.resolve(
-                        analysis, actual, declared.clone(), actual.length, procedure.returnType())
-                : procedure.returnType();
+                                        && PolymorphicTypes.areRelated(declared.get(i), type))
+                        .toArray();
+        return Polymorphism.resolve(
+                analysis,
+                Arrays.stream(binding).map(i -> actual[i]).toArray(),
+                Arrays.stream(binding).map(declared::get).toArray(),
+                binding.length,
+                type);
     }
 
     /// Returns whether a value of one type is a value of the other as it is.

@@ -45,7 +45,8 @@ final class TargetTables {
         if (scope.query.command == Query.Command.MERGE && !relation.kind().isTable()) {
             throw notForMerge(relation);
         }
-        if (relation.kind() == RelationKind.VIEW && hasTrigger(relation, scope.query.command)) {
+        if (relation.kind() == RelationKind.VIEW
+                && (scope.analysis.keepsWrites() || hasTrigger(relation, scope.query.command))) {
             var view = RangeTable.view(scope, relation, name.alias());
             scope.query.resultEntry = view.entry();
             return new WriteTarget(relation, view.entry(), view, null);

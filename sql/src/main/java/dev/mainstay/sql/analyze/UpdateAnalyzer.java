@@ -129,6 +129,7 @@ final class UpdateAnalyzer {
                     new Expr.Var(
                             table.entry(), attribute, column.type(), column.typmod(), 0, location);
             addTarget(
+                    scope,
                     targets,
                     new Target(
                             AssignmentAnalyzer.assign(scope, table, place, values.get(i), present),
@@ -144,8 +145,8 @@ final class UpdateAnalyzer {
 
     /// Adds a target. Assignments to parts of one column are merged, each applied to the result of
     /// the previous one.
-    static void addTarget(List<Target> targets, Target added) {
-        for (int i = 0; i < targets.size(); i++) {
+    static void addTarget(QueryScope scope, List<Target> targets, Target added) {
+        for (int i = 0; i < targets.size() && !scope.analysis.keepsWrites(); i++) {
             var earlier = targets.get(i);
             if (earlier.attribute() != added.attribute()) {
                 continue;

@@ -68,12 +68,6 @@ final class CreateAggregate {
                     "moving-aggregate implementation returns type %s, but plain implementation returns type %s"
                             .formatted(name(moving.result), name(plain.result)));
         }
-        if (!RoutineSignatures.isDeducible(plain.result, inputs)) {
-            throw new SqlException(SqlState.DATATYPE_MISMATCH, "cannot determine result data type");
-        }
-        if (plain.result == Oids.INTERNAL) {
-            throw invalid("unsafe use of pseudo-type \"internal\"");
-        }
         int state = plain.implementation.stateType();
         draft.aggregate =
                 new AggregateDefinition(
@@ -88,6 +82,12 @@ final class CreateAggregate {
                                 "deserialization",
                                 List.of(Oids.BYTEA, Oids.INTERNAL)),
                         sortOperator());
+        if (!RoutineSignatures.isDeducible(plain.result, inputs)) {
+            throw new SqlException(SqlState.DATATYPE_MISMATCH, "cannot determine result data type");
+        }
+        if (plain.result == Oids.INTERNAL) {
+            throw invalid("unsafe use of pseudo-type \"internal\"");
+        }
         checkRunnable(plain.implementation);
         draft.returnType = plain.result;
         draft.language = "internal";

@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TypeResolver;
+import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.ObjectStmt.AlterFunctionStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CreateFunctionStmt;
@@ -114,20 +115,13 @@ final class CreateRoutine {
         return parameters;
     }
 
+    /// Only a pure input and a pure output may have the same name.
     private static void checkNew(List<Parameter> before, String name, ParameterMode mode) {
-        if (name.isEmpty()) {
-            return;
-        }
         for (var other : before) {
-            // An OUT parameter may have the name of an IN parameter, for the sake of old SQL
-            // functions.
-            boolean mayMeet =
-                    (mode == ParameterMode.IN) != (other.mode() == ParameterMode.IN)
-                            && mode != ParameterMode.TABLE;
-            if (other.name().equals(name)
-                    && (!mayMeet
-                            || other.mode() == ParameterMode.INOUT
-                            || mode == ParameterMode.INOUT)) {
+            boolean clashes =
+                    (mode.isInput() && other.mode().isInput())
+                            || (mode.isOutput() && other.mode().isOutput());
+            if (clashes && !name.isEmpty() && other.name().equals(name)) {
                 throw invalid("parameter name \"" + name + "\" used more than once");
             }
         }
@@ -227,6 +221,13 @@ final class CreateRoutine {
                     throw new SqlException(
                             SqlState.UNDEFINED_OBJECT,
                             "language \"" + draft.language + "\" does not exist");
+        }
+        if (statement.options().stream()
+                .anyMatch(option ->
+                        option.defname().equals("as")
+                                && option.arg() instanceof DefElem.Names(var parts)
+                                && parts.size() > 1)) {
+            throw invalid("only one AS item needed for language \"" + draft.language + "\"");
         }
         if (standard == null) {
             if (!hasSource) {

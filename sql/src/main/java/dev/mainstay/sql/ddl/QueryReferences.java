@@ -21,7 +21,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Collects the tables, columns, views, types, functions and sequences that a query names.
 final class QueryReferences {
@@ -72,6 +75,9 @@ final class QueryReferences {
                                 .forEach(oid -> add(Collation.CLASS, oid, 0));
                 case RangeEntry.Values _, RangeEntry.CteReference _ -> {}
             }
+        }
+        if (query.resultEntry != 0) {
+            written(query);
         }
         query.ctes.forEach(cte -> visit(cte.query()));
         QueryTree.eachButJoins(query, this::visit);
@@ -172,6 +178,28 @@ final class QueryReferences {
                     }
                     return false;
                 });
+    }
+
+    /// Records the columns that a statement assigns, and what its ON CONFLICT names.
+    private void written(Query query) {
+        var targets = new ArrayList<>(query.targets);
+        query.mergeActions.forEach(action -> targets.addAll(action.targets()));
+        var conflict = query.onConflict;
+        var inference = conflict == null ? null : conflict.inference();
+        if (conflict != null) {
+            targets.addAll(conflict.assignments());
+        }
+        if (inference != null) {
+            inference.expressions().forEach(this::visit);
+            Optional.ofNullable(inference.where()).ifPresent(this::visit);
+        } else if (conflict != null && !conflict.indexes().isEmpty()) {
+            int index = conflict.indexes().getFirst();
+            Objects.requireNonNull(catalog.tableOfIndex(index)).constraints().stream()
+                    .filter(key -> key.foreign() == null && key.index() == index)
+                    .forEach(key -> add(BuiltInObjects.CLASS_CONSTRAINT, key.oid(), 0));
+        }
+        Stream.concat(targets.stream().map(Query.Target::attribute), query.arbiterColumns.stream())
+                .forEach(number -> column(new Expr.Var(query.resultEntry, number, 0, -1, 0, 0)));
     }
 
     private void column(Expr.Var column) {

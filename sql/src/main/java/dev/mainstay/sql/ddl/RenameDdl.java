@@ -15,6 +15,7 @@ import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -146,7 +147,12 @@ final class RenameDdl {
                 known.kind() != ConstraintKind.FOREIGN_KEY && known.index() == index.oid()
                         ? ConstraintDraft.named(known, name)
                         : known);
-        ddl.put(draft.build());
+        // A function's body may name the constraint in ON CONFLICT.
+        if (ddl.view().mentioning(table.oid()).stream().anyMatch(Routine.class::isInstance)) {
+            replace(draft.build());
+        } else {
+            ddl.put(draft.build());
+        }
     }
 
     private void column(RenameStmt statement) {

@@ -31,6 +31,19 @@ final class RoutineNames {
         var arguments = object.args();
         var types = arguments == null ? null : types(arguments);
         var found = find(object.names(), types);
+        if (found.isEmpty() && types != null && type != ObjectType.FUNCTION) {
+            // The SQL standard names a procedure by the types of all its parameters.
+            found =
+                    find(object.names(), null).stream()
+                            .filter(known ->
+                                    known.kind() == RoutineKind.PROCEDURE
+                                            && known.parameters().stream()
+                                                    .map(Routine.Parameter::type)
+                                                    .toList()
+                                                    .equals(types))
+                            .limit(1)
+                            .toList();
+        }
         if (found.isEmpty()) {
             throw missing(type, object, types);
         }

@@ -3,15 +3,19 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.ast.ObjectStmt.ReturnStmt;
+import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.PolymorphicTypes;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.routine.RoutineExecutor;
+import dev.mainstay.sql.txn.Feature;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,6 +29,7 @@ final class StandardBody {
     private final DdlStatement ddl;
     private final Routine routine;
     private final List<Reference> references = new ArrayList<>();
+    private boolean writes;
 
     /// @param routine supplies the parameters that the body may name
     StandardBody(DdlStatement ddl, Routine routine) {
@@ -37,18 +42,40 @@ final class StandardBody {
     }
 
     String text(List<Statement> body) {
+        if (routine.inputTypes().stream().anyMatch(PolymorphicTypes::isPolymorphic)) {
+            throw new SqlException(
+                    SqlState.INVALID_FUNCTION_DEFINITION,
+                    "SQL function with unquoted function body cannot have polymorphic arguments");
+        }
         var deparser = Deparser.forStorage(ddl.view());
         if (body.size() == 1 && body.getFirst() instanceof ReturnStmt(var value)) {
             return write(List.of(analyze(SelectStmt.of(value))), true, deparser);
         }
         var queries = new ArrayList<Query>();
         for (var statement : body) {
-            if (!(statement instanceof SelectStmt select)) {
-                throw SqlException.unsupported("anything but SELECT in BEGIN ATOMIC");
-            }
-            queries.add(analyze(select));
+            queries.add(analyze(plannable(statement)));
+        }
+        if (writes) {
+            ddl.context.transactions().require(Feature.WRITING_BODIES);
         }
         return write(queries, false, deparser);
+    }
+
+    private static PreparableStmt plannable(Statement statement) {
+        return switch (statement) {
+            case ReturnStmt(var value) -> SelectStmt.of(value);
+            case PreparableStmt.CallStmt _ -> throw notYet("CALL");
+            case SelectStmt select when select.into() != null -> throw notYet("SELECT INTO");
+            case PreparableStmt query -> query;
+
+            default -> throw notYet("a utility statement");
+        };
+    }
+
+    private static SqlException notYet(String what) {
+        return new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                what + " is not yet supported in unquoted SQL function body");
     }
 
     static boolean isReturn(Routine routine) {
@@ -73,12 +100,12 @@ final class StandardBody {
                         : routine.source();
         var queries = new ArrayList<Query>();
         for (var statement : Parser.parse(source)) {
-            queries.add(analyze((SelectStmt) statement.stmt()));
+            queries.add(analyze((PreparableStmt) statement.stmt()));
         }
         return queries;
     }
 
-    private Query analyze(SelectStmt select) {
+    private Query analyze(PreparableStmt statement) {
         var context =
                 new AnalyzerContext(
                                 ddl.view(),
@@ -86,7 +113,11 @@ final class StandardBody {
                                 routine.inputTypes(),
                                 RoutineExecutor.parameters(routine, ddl.view()))
                         .withSchemas(ddl.analyzer().schemas());
-        var query = Analyzer.forDefinitions(context).analyze(select);
+        var query = Analyzer.forDefinitions(context).analyze(statement);
+        writes |=
+                query.command != Query.Command.SELECT
+                        || query.ctes.stream()
+                                .anyMatch(cte -> cte.query().command != Query.Command.SELECT);
         references.addAll(QueryReferences.of(query, ddl.view()));
         return query;
     }

@@ -98,6 +98,10 @@ final class ColumnOrder {
             return ((FromItem.Entry) item).entry();
         }
         int number = join.entry();
+        if (number == 0) {
+            // The join of a MERGE has no columns of its own.
+            return arrange(join.left());
+        }
         var entry = (RangeEntry.Join) query.range.get(number - 1);
         var inputs = new ArrayList<>(of(arrange(join.left())));
         inputs.addAll(of(arrange(join.right())));

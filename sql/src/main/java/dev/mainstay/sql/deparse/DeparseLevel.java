@@ -35,7 +35,10 @@ final class DeparseLevel {
             taken.addAll(at.tables);
         }
         for (var entry : query.range) {
-            tables.add(unique(tableName(names, entry), taken));
+            boolean isExcluded =
+                    query.onConflict != null
+                            && query.onConflict.excludedEntry() == tables.size() + 1;
+            tables.add(isExcluded ? "excluded" : unique(tableName(names, entry), taken));
         }
         columns = new ColumnAliases(names, query);
     }

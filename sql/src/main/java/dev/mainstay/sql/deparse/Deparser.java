@@ -102,10 +102,11 @@ public final class Deparser {
         });
     }
 
-    /// Deparses a SELECT in the body of a function.
+    /// Deparses a statement in the body of a function.
     public String statement(Query query) {
         return guarded(() -> {
             var writer = new SqlWriter(names, formats, style);
+            writer.indent(1);
             QueryText.write(writer, query, QueryText.names(query), false);
             return writer.text();
         });

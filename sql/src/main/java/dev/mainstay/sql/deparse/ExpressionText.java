@@ -233,6 +233,10 @@ final class ExpressionText {
         out.add(isWrapped ? "(" : "");
         write(out, e.container(), showsImplicit);
         out.add(isWrapped ? ")" : "");
+        subscripts(out, e);
+    }
+
+    static void subscripts(SqlWriter out, Expr.Subscript e) {
         for (int i = 0; i < e.upper().size(); i++) {
             out.add("[");
             if (e.isSlice()) {

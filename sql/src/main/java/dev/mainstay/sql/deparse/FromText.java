@@ -23,12 +23,12 @@ final class FromText {
         this.level = out.query();
     }
 
-    static void write(SqlWriter out, Query query) {
+    static void write(SqlWriter out, String word, List<FromItem> items) {
         var text = new FromText(out);
         boolean isFirst = true;
-        for (var item : query.from) {
+        for (var item : items) {
             if (isFirst) {
-                out.clause(" FROM ", 2);
+                out.clause(word, 2);
                 text.item(item);
             } else {
                 out.add(", ");

@@ -7,7 +7,7 @@ import dev.mainstay.sql.query.RangeEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a SELECT with all its clauses.
+/// Writes a SELECT with all its clauses, and the WITH and RETURNING of other statements.
 final class QueryText {
 
     private final SqlWriter out;
@@ -32,15 +32,21 @@ final class QueryText {
 
     /// Returns the names of the result columns.
     static List<String> names(Query query) {
-        return query.targets.stream()
-                .filter(target -> !target.isJunk())
-                .map(Query.Target::name)
-                .toList();
+        return (query.command == Query.Command.SELECT ? query.targets : query.returning)
+                .stream().filter(target -> !target.isJunk()).map(Query.Target::name).toList();
     }
 
     private void all() {
         if (!query.ctes.isEmpty()) {
             CteText.write(out, query);
+        }
+        if (query.command != Query.Command.SELECT) {
+            new ModifyText(out, query).write();
+            if (!query.returning.isEmpty()) {
+                out.clause(" RETURNING", 1);
+                targets(query.returning);
+            }
+            return;
         }
         var operation = query.setOperation;
         if (operation == null) {
@@ -122,8 +128,8 @@ final class QueryText {
         } else if (!query.distinct.isEmpty()) {
             out.add(" DISTINCT");
         }
-        targets();
-        FromText.write(out, query);
+        targets(query.targets);
+        FromText.write(out, " FROM ", query.from);
         if (query.where != null) {
             out.clause(" WHERE ", 1);
             ExpressionText.write(out, query.where, false);
@@ -170,10 +176,10 @@ final class QueryText {
         return column < columns.size() ? columns.get(column) : target.name();
     }
 
-    private void targets() {
+    private void targets(List<Query.Target> targets) {
         int column = 0;
         boolean isBroken = false;
-        for (var target : query.targets) {
+        for (var target : targets) {
             if (target.isJunk()) {
                 continue;
             }
@@ -190,7 +196,9 @@ final class QueryText {
             given = ColumnText.write(out, variable, true);
         } else {
             ExpressionText.write(out, target.expression(), true);
-            given = areNamesSeen ? null : "?column?";
+            // A literal is written with a cast, which would name the column when it is read back.
+            boolean isRenamed = out.style.isExact() && target.expression() instanceof Expr.Const;
+            given = areNamesSeen || isRenamed ? null : "?column?";
         }
         if (!name.equals(given)) {
             out.add(" AS ").name(name);

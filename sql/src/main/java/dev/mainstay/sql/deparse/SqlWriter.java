@@ -189,6 +189,14 @@ final class SqlWriter {
         return false;
     }
 
+    /// Writes expressions whose columns go without their table's name.
+    void unqualified(Runnable work) {
+        boolean outer = isPrefixing;
+        isPrefixing = false;
+        work.run();
+        isPrefixing = outer;
+    }
+
     boolean isPrefixing() {
         return isPrefixing;
     }

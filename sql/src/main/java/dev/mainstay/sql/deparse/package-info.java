@@ -6,7 +6,8 @@
 ///
 /// **Entry and output:** [Deparser], [DeparseStyle], [SqlWriter], [SqlQuoting].
 ///
-/// **Queries:** [QueryText], [CteText], [FromText], [GroupText], [ClauseText], [WindowText].
+/// **Queries:** [QueryText], [ModifyText], [CteText], [FromText], [GroupText], [ClauseText],
+/// [WindowText].
 ///
 /// **Expressions:** [ExpressionText], [ColumnText], [LiteralText], [OperatorText], [CallText],
 /// [SpecialFormText], [OrderedSetAggregates], [CastNode], [SubLinkText], [Parenthesization].

@@ -6,6 +6,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.function.TriggerCalls;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.txn.Transaction;
@@ -42,6 +43,7 @@ public final class Execution implements AutoCloseable {
     private final Map<Object, Object> shared = new HashMap<>();
     private final Deque<Runnable> closing = new ArrayDeque<>();
     private @Nullable IdentityHashMap<Plan, StepStatistics> actuals;
+    private @Nullable MeasuredTriggers measuredTriggers;
 
     private @Nullable Deque<Runnable> deferredActions;
 
@@ -200,8 +202,14 @@ public final class Execution implements AutoCloseable {
     }
 
     /// Turns on measurements for EXPLAIN ANALYZE. Call it before opening any step.
-    public void measure() {
+    public MeasuredTriggers measure() {
         actuals = new IdentityHashMap<>();
+        measuredTriggers = new MeasuredTriggers(env().triggers());
+        return measuredTriggers;
+    }
+
+    public TriggerCalls triggers() {
+        return measuredTriggers == null ? env().triggers() : measuredTriggers;
     }
 
     public boolean isMeasured() {

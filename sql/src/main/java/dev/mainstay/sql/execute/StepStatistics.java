@@ -13,6 +13,16 @@ public final class StepStatistics {
     public long removedByFilter;
     public long removedByJoinFilter;
 
+    /// Bytes of temporary files.
+    public long tempRead;
+
+    public long tempWritten;
+
+    /// The keys that the step has written to the transaction, and their bytes with their values.
+    public long keysWritten;
+
+    public long bytesWritten;
+
     /// A sort's method as EXPLAIN names it, such as `quicksort`. The fields below hold the space it
     /// took.
     public @Nullable String sortMethod;

@@ -135,6 +135,10 @@ public final class Query {
     /// Maps the table's column numbers to the column numbers of [#writtenView].
     public final Map<Integer, Integer> viewColumns = new HashMap<>();
 
+    /// In a query for the deparser, the OVERRIDING clause of each INSERT: `SYSTEM`, `USER` or
+    /// empty.
+    public final List<String> overriding = new ArrayList<>();
+
     public List<Target> returning = new ArrayList<>();
     public @Nullable OnConflict onConflict;
 

@@ -41,7 +41,7 @@ final class SqlBodyCheck {
         for (var command : body.statements()) {
             last =
                     command.statement().stmt() instanceof PreparableStmt statement
-                            ? analyzer().analyze(statement)
+                            ? analyze(statement)
                             : null;
         }
         if (signature.result() == Oids.VOID) {
@@ -53,6 +53,16 @@ final class SqlBodyCheck {
                     "Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.");
         }
         check(targets);
+    }
+
+    private Query analyze(PreparableStmt statement) {
+        var analyzer = analyzer();
+        var query = analyzer.analyze(statement);
+        int count = analyzer.parameterTypes().size();
+        if (count > body.code().parameterTypes().size()) {
+            throw new SqlException(SqlState.UNDEFINED_PARAMETER, "there is no parameter $" + count);
+        }
+        return query;
     }
 
     private Analyzer analyzer() {

@@ -22,17 +22,19 @@ final class ExplainCommand {
     }
 
     static List<ResultColumn> columns(ExplainStmt statement) {
+        var text = Types.get(Oids.TEXT);
         var type =
                 switch (format(statement)) {
-                    case "json" -> Oids.JSON;
-                    case "xml" -> Oids.XML;
-                    default -> Oids.TEXT;
+                    case "json" -> Types.get(Oids.JSON);
+                    // The type xml has no codec, but its text and binary forms are those of a text.
+                    case "xml" -> Types.get(Oids.XML).withCodec(text.codec());
+                    default -> text;
                 };
-        return List.of(new ResultColumn("QUERY PLAN", Types.get(type)));
+        return List.of(new ResultColumn("QUERY PLAN", type));
     }
 
     private static String format(ExplainStmt statement) {
-        for (var option : statement.options()) {
+        for (var option : statement.options().reversed()) {
             var value = option.text();
             if (option.defname().equals("format") && value != null) {
                 return value;

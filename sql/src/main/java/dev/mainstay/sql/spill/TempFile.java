@@ -147,6 +147,9 @@ public final class TempFile implements AutoCloseable {
                 open.readFully(into, done, Math.min(TRANSFER_BYTES, length - done));
             }
             pointer = offset + length;
+            if (quota != null) {
+                quota.countRead(length);
+            }
         } catch (IOException e) {
             throw new SqlException(
                     SqlState.IO_ERROR, "could not read from temporary file: " + e.getMessage());

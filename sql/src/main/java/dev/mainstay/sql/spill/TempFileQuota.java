@@ -19,6 +19,8 @@ public final class TempFileQuota {
     private final LongAdder files;
     private final LongAdder written;
     private final AtomicLong used = new AtomicLong();
+    private final LongAdder bytesRead = new LongAdder();
+    private long bytesWritten;
     private final Set<TempFile> open = ConcurrentHashMap.newKeySet();
 
     /// @param limitKilobytes supplies a negative number for no limit
@@ -36,7 +38,7 @@ public final class TempFileQuota {
         return before;
     }
 
-    static @Nullable TempFileQuota current() {
+    public static @Nullable TempFileQuota current() {
         return CURRENT.get();
     }
 
@@ -66,9 +68,23 @@ public final class TempFileQuota {
         }
         used.addAndGet(bytes);
         written.add(bytes);
+        bytesWritten += bytes;
     }
 
     void refund(long bytes) {
         used.addAndGet(-bytes);
+    }
+
+    void countRead(long bytes) {
+        bytesRead.add(bytes);
+    }
+
+    /// Returns how many bytes the session has read from temporary files.
+    public long bytesRead() {
+        return bytesRead.sum();
+    }
+
+    public long bytesWritten() {
+        return bytesWritten;
     }
 }

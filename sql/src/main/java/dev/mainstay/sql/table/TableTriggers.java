@@ -102,7 +102,7 @@ final class TableTriggers {
         this.execution = execution;
         this.checks = checks;
         this.statementState = statementState;
-        calls = execution.env().triggers();
+        calls = execution.triggers();
         for (var trigger : table.triggers()) {
             if (trigger.isEnabled(execution.env().isReplicaSession())) {
                 triggers.add(enable(trigger));

@@ -73,6 +73,9 @@ public enum Feature {
     /// Aggregates, operators and casts that a user defines.
     USER_OPERATORS(3, "a user-defined aggregate, operator or cast"),
 
+    /// A body in BEGIN ATOMIC with statements other than SELECT.
+    WRITING_BODIES(3, "a statement that writes in BEGIN ATOMIC"),
+
     /// Collations other than "default", "C" and "POSIX", and index keys that sort by them.
     COLLATIONS(3, "this collation"),
 

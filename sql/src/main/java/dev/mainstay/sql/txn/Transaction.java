@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// [#getNewest] and [#scanNewest] see everything.
 public final class Transaction {
 
+    /// Counts all writes for EXPLAIN (WAL).
+    public final WriteCounts written = new WriteCounts();
+
     /// The heap bytes at which the write buffer sends rows of [PrivateRanges] ahead, and spills.
     /// The transaction's other collections get a fraction each.
     static final long HEAP_BYTES = 8 << 20;
@@ -263,6 +266,8 @@ public final class Transaction {
                     SqlState.READ_ONLY_SQL_TRANSACTION, "cannot write in a read-only transaction");
         }
         beforeImages.save(key);
+        written.keys++;
+        written.bytes += key.length + (value == null ? 0 : value.length);
         if (privateRanges.append(key, value, command, snapshots.depth())) {
             return;
         }

@@ -68,4 +68,23 @@ public record PgType(
                 isNotNull,
                 other);
     }
+
+    public PgType withCodec(Codec other) {
+        return new PgType(
+                oid,
+                namespace,
+                name,
+                kind,
+                length,
+                category,
+                isPreferred,
+                delimiter,
+                element,
+                array,
+                relation,
+                base,
+                baseTypmod,
+                isNotNull,
+                other);
+    }
 }

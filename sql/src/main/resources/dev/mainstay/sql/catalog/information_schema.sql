@@ -504,6 +504,68 @@ FROM pg_proc p
     JOIN pg_namespace nt ON nt.oid = t.typnamespace
 WHERE pg_has_role(p.proowner, 'USAGE') OR has_function_privilege(p.oid, 'EXECUTE');
 
+CREATE VIEW routine_table_usage AS
+SELECT DISTINCT current_database() AS specific_catalog, np.nspname AS specific_schema,
+    (p.proname::text || '_' || p.oid::text)::name AS specific_name,
+    current_database() AS routine_catalog, np.nspname AS routine_schema, p.proname AS routine_name,
+    current_database() AS table_catalog, nt.nspname AS table_schema, t.relname AS table_name
+FROM pg_proc p
+    JOIN pg_namespace np ON np.oid = p.pronamespace
+    JOIN pg_depend d ON d.objid = p.oid AND d.classid = 1255 AND d.refclassid = 1259
+    JOIN pg_class t ON t.oid = d.refobjid
+    JOIN pg_namespace nt ON nt.oid = t.relnamespace
+WHERE t.relkind IN ('r', 'v', 'f', 'p') AND pg_has_role(t.relowner, 'USAGE');
+
+CREATE VIEW routine_column_usage AS
+SELECT DISTINCT current_database() AS specific_catalog, np.nspname AS specific_schema,
+    (p.proname::text || '_' || p.oid::text)::name AS specific_name,
+    current_database() AS routine_catalog, np.nspname AS routine_schema, p.proname AS routine_name,
+    current_database() AS table_catalog, nt.nspname AS table_schema, t.relname AS table_name,
+    a.attname AS column_name
+FROM pg_proc p
+    JOIN pg_namespace np ON np.oid = p.pronamespace
+    JOIN pg_depend d ON d.objid = p.oid AND d.classid = 1255 AND d.refclassid = 1259
+    JOIN pg_class t ON t.oid = d.refobjid
+    JOIN pg_namespace nt ON nt.oid = t.relnamespace
+    JOIN pg_attribute a ON a.attrelid = t.oid AND a.attnum = d.refobjsubid
+WHERE t.relkind IN ('r', 'v', 'f', 'p') AND pg_has_role(t.relowner, 'USAGE');
+
+CREATE VIEW routine_sequence_usage AS
+SELECT DISTINCT current_database() AS specific_catalog, np.nspname AS specific_schema,
+    (p.proname::text || '_' || p.oid::text)::name AS specific_name,
+    current_database() AS routine_catalog, np.nspname AS routine_schema, p.proname AS routine_name,
+    current_database() AS sequence_catalog, nt.nspname AS sequence_schema, t.relname AS sequence_name
+FROM pg_proc p
+    JOIN pg_namespace np ON np.oid = p.pronamespace
+    JOIN pg_depend d ON d.objid = p.oid AND d.classid = 1255 AND d.refclassid = 1259
+    JOIN pg_class t ON t.oid = d.refobjid
+    JOIN pg_namespace nt ON nt.oid = t.relnamespace
+WHERE t.relkind = 'S' AND pg_has_role(t.relowner, 'USAGE');
+
+CREATE VIEW routine_routine_usage AS
+SELECT DISTINCT current_database() AS specific_catalog, np.nspname AS specific_schema,
+    (p.proname::text || '_' || p.oid::text)::name AS specific_name,
+    current_database() AS routine_catalog, nf.nspname AS routine_schema,
+    (f.proname::text || '_' || f.oid::text)::name AS routine_name
+FROM pg_proc p
+    JOIN pg_namespace np ON np.oid = p.pronamespace
+    JOIN pg_depend d ON d.objid = p.oid AND d.classid = 1255 AND d.refclassid = 1255
+    JOIN pg_proc f ON f.oid = d.refobjid
+    JOIN pg_namespace nf ON nf.oid = f.pronamespace
+WHERE p.prokind IN ('f', 'p') AND f.prokind IN ('f', 'p') AND pg_has_role(f.proowner, 'USAGE');
+
+CREATE VIEW view_routine_usage AS
+SELECT DISTINCT current_database() AS table_catalog, nt.nspname AS table_schema, t.relname AS table_name,
+    current_database() AS specific_catalog, nf.nspname AS specific_schema,
+    (f.proname::text || '_' || f.oid::text)::name AS specific_name
+FROM pg_class t
+    JOIN pg_namespace nt ON nt.oid = t.relnamespace
+    JOIN pg_rewrite r ON r.ev_class = t.oid
+    JOIN pg_depend d ON d.objid = r.oid AND d.classid = 2618 AND d.refclassid = 1255
+    JOIN pg_proc f ON f.oid = d.refobjid
+    JOIN pg_namespace nf ON nf.oid = f.pronamespace
+WHERE t.relkind = 'v' AND pg_has_role(f.proowner, 'USAGE');
+
 CREATE VIEW view_table_usage AS
 SELECT DISTINCT current_database() AS view_catalog, nv.nspname AS view_schema,
     v.relname AS view_name, current_database() AS table_catalog, nt.nspname AS table_schema,

@@ -29,7 +29,7 @@ record Planned(CatalogView catalog, Statistics statistics) implements PlanContex
     /// EXPLAIN (COSTS OFF), without the line break at the end.
     String explain(String sql) {
         var options = ExplainOptions.DEFAULT.with("costs", "off");
-        var lines = Explain.lines(plan(sql), catalog, options, null, Explain.Times.NONE);
+        var lines = Explain.lines(plan(sql), catalog, options, null, Explain.Summary.NONE);
         return String.join("\n", lines);
     }
 

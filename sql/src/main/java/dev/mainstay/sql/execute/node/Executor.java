@@ -31,7 +31,9 @@ public final class Executor {
     private static Rows open(Plan plan, Execution execution) {
         StepStatistics actual = execution.statistics(plan);
         var rows = step(plan, execution);
-        return actual == null ? rows : new MeasuredRows(rows, actual);
+        return actual == null
+                ? rows
+                : new MeasuredRows(rows, actual, execution.transaction().written);
     }
 
     private static Rows step(Plan plan, Execution execution) {

@@ -2,6 +2,8 @@ package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.StepStatistics;
+import dev.mainstay.sql.spill.TempFileQuota;
+import dev.mainstay.sql.txn.WriteCounts;
 import org.jspecify.annotations.Nullable;
 
 /// Wraps a node to measure it for EXPLAIN ANALYZE.
@@ -9,18 +11,23 @@ final class MeasuredRows implements Rows {
 
     private final Rows rows;
     private final StepStatistics actual;
+    private final WriteCounts written;
+    private final @Nullable TempFileQuota files = TempFileQuota.current();
     private boolean hasBegun;
 
-    MeasuredRows(Rows rows, StepStatistics actual) {
+    MeasuredRows(Rows rows, StepStatistics actual, WriteCounts written) {
+        this.written = written;
         this.rows = rows;
         this.actual = actual;
     }
 
     @Override
     public @Nullable Object @Nullable [] next() {
+        count(-1);
         long start = System.nanoTime();
         var row = rows.next();
         long nanos = System.nanoTime() - start;
+        count(1);
         // Counted at once: EXPLAIN reads the figures while a subquery that stopped early is still
         // open.
         actual.totalNanos += nanos;
@@ -44,5 +51,16 @@ final class MeasuredRows implements Rows {
     @Override
     public void close() {
         rows.close();
+    }
+
+    /// Subtracts the session's counters before a call and adds them after it, which leaves the
+    /// step's share.
+    private void count(int sign) {
+        actual.keysWritten += sign * written.keys;
+        actual.bytesWritten += sign * written.bytes;
+        if (files != null) {
+            actual.tempRead += sign * files.bytesRead();
+            actual.tempWritten += sign * files.bytesWritten();
+        }
     }
 }

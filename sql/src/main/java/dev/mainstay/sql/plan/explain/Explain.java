@@ -3,6 +3,7 @@ package dev.mainstay.sql.plan.explain;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.plan.tree.Plan;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Formats the output of EXPLAIN. PostgreSQL's counterpart is `explain.c`.
@@ -10,13 +11,20 @@ public final class Explain {
 
     private Explain() {}
 
-    /// @param planning,execution in milliseconds, or negative if not measured
-    public record Times(double planning, double execution) {
-
-        public static final Times NONE = new Times(-1, -1);
+    /// What is shown below the plan. Times are in milliseconds.
+    ///
+    /// @param settings the parameters of the planner that do not have their built-in values
+    public record Summary(
+            Map<String, String> settings,
+            double planning,
+            List<TriggerTime> triggers,
+            double execution) {
+        public static final Summary NONE = new Summary(Map.of(), 0, List.of(), 0);
     }
 
-    /// Returns the result rows: one for each line of text, or a single row of JSON.
+    public record TriggerTime(String name, String table, double millis, long calls) {}
+
+    /// Returns the result rows: one for each line of text, or a single row in another format.
     ///
     /// @param measured null unless the statement was run
     public static List<String> lines(
@@ -24,12 +32,14 @@ public final class Explain {
             CatalogView catalog,
             ExplainOptions options,
             ActualFigures.@Nullable Source measured,
-            Times times) {
+            Summary summary) {
         var root = new ExplainNodeBuilder(statement, catalog, options.isVerbose()).build();
-        var summary = options.hasSummary() == null ? options.isAnalyze() : options.hasSummary();
-        var shown = summary ? times : Times.NONE;
-        return options.isJson()
-                ? List.of(new JsonLayout(options, measured).write(root, shown))
-                : new TextLayout(options, measured).write(root, shown);
+        if (options.format() == ExplainOptions.Format.TEXT) {
+            return new TextLayout(options, measured).write(root, summary);
+        }
+        return List.of(
+                DocumentFormats.write(
+                        new ExplainDocument(options, measured).build(root, summary),
+                        options.format()));
     }
 }

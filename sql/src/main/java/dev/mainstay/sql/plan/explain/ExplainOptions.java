@@ -2,58 +2,93 @@ package dev.mainstay.sql.plan.explain;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The options of EXPLAIN.
 ///
-/// @param hasSummary null if not given; it then follows `isAnalyze`
-public record ExplainOptions(
-        boolean isAnalyze,
-        boolean isVerbose,
-        boolean hasCosts,
-        boolean hasTiming,
-        @Nullable Boolean hasSummary,
-        boolean isJson) {
+/// @param flags the Boolean options that were written
+public record ExplainOptions(Map<String, Boolean> flags, Format format) {
 
-    public static final ExplainOptions DEFAULT =
-            new ExplainOptions(false, false, true, true, null, false);
+    public enum Format {
+        TEXT,
+        JSON,
+        YAML,
+        XML
+    }
+
+    public static final ExplainOptions DEFAULT = new ExplainOptions(Map.of(), Format.TEXT);
+
+    private static final Set<String> FLAGS =
+            Set.of(
+                    "analyze",
+                    "verbose",
+                    "costs",
+                    "settings",
+                    "buffers",
+                    "wal",
+                    "timing",
+                    "summary");
 
     /// Applies one option of `EXPLAIN (…)`; `value` is null if none is given.
     public ExplainOptions with(String name, @Nullable String value) {
-        return switch (name) {
-            case "analyze" ->
-                    new ExplainOptions(
-                            isOn(name, value), isVerbose, hasCosts, hasTiming, hasSummary, isJson);
-            case "verbose" ->
-                    new ExplainOptions(
-                            isAnalyze, isOn(name, value), hasCosts, hasTiming, hasSummary, isJson);
-            case "costs" ->
-                    new ExplainOptions(
-                            isAnalyze, isVerbose, isOn(name, value), hasTiming, hasSummary, isJson);
-            case "timing" ->
-                    new ExplainOptions(
-                            isAnalyze, isVerbose, hasCosts, isOn(name, value), hasSummary, isJson);
-            case "summary" ->
-                    new ExplainOptions(
-                            isAnalyze, isVerbose, hasCosts, hasTiming, isOn(name, value), isJson);
-            case "format" ->
-                    new ExplainOptions(
-                            isAnalyze, isVerbose, hasCosts, hasTiming, hasSummary, isJson(value));
-            case "buffers", "wal", "settings" -> nothing(name, value);
-            default ->
-                    throw new SqlException(
-                            SqlState.SYNTAX_ERROR, "unrecognized EXPLAIN option \"" + name + "\"");
-        };
+        if (name.equals("format")) {
+            return new ExplainOptions(flags, format(value));
+        }
+        if (!FLAGS.contains(name)) {
+            throw new SqlException(
+                    SqlState.SYNTAX_ERROR, "unrecognized EXPLAIN option \"" + name + "\"");
+        }
+        var more = new HashMap<>(flags);
+        more.put(name, isOn(name, value));
+        return new ExplainOptions(Map.copyOf(more), format);
     }
 
-    /// Accepts BUFFERS and WAL without effect: their counters would be zero, which PostgreSQL does
-    /// not print either. Refuses SETTINGS.
-    private ExplainOptions nothing(String name, @Nullable String value) {
-        if (isOn(name, value) && name.equals("settings")) {
-            throw SqlException.unsupported("EXPLAIN (SETTINGS)");
+    /// Refuses the options that measure a statement which is not run.
+    public void check() {
+        for (var name : List.of("wal", "timing")) {
+            if (flags.getOrDefault(name, false) && !isAnalyze()) {
+                throw new SqlException(
+                        SqlState.INVALID_PARAMETER_VALUE,
+                        "EXPLAIN option " + name.toUpperCase(Locale.ROOT) + " requires ANALYZE");
+            }
         }
-        return this;
+    }
+
+    public boolean isAnalyze() {
+        return flags.getOrDefault("analyze", false);
+    }
+
+    boolean isVerbose() {
+        return flags.getOrDefault("verbose", false);
+    }
+
+    boolean hasCosts() {
+        return flags.getOrDefault("costs", true);
+    }
+
+    public boolean hasSettings() {
+        return flags.getOrDefault("settings", false);
+    }
+
+    boolean hasBuffers() {
+        return flags.getOrDefault("buffers", false);
+    }
+
+    boolean hasWal() {
+        return flags.getOrDefault("wal", false);
+    }
+
+    boolean hasTiming() {
+        return flags.getOrDefault("timing", true);
+    }
+
+    boolean hasSummary() {
+        return flags.getOrDefault("summary", isAnalyze());
     }
 
     private static boolean isOn(String name, @Nullable String value) {
@@ -66,19 +101,17 @@ public record ExplainOptions(
         };
     }
 
-    private static boolean isJson(@Nullable String value) {
-        return switch (value == null ? "" : value) {
-            case "text" -> false;
-            case "json" -> true;
-            case "xml", "yaml" ->
-                    throw SqlException.unsupported(
-                            "EXPLAIN (FORMAT "
-                                    + String.valueOf(value).toUpperCase(Locale.ROOT)
-                                    + ")");
-            default ->
-                    throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
-                            "unrecognized value for EXPLAIN option \"format\": \"" + value + "\"");
-        };
+    private static Format format(@Nullable String value) {
+        if (value == null) {
+            throw new SqlException(SqlState.SYNTAX_ERROR, "format requires a parameter");
+        }
+        for (var format : Format.values()) {
+            if (format.name().toLowerCase(Locale.ROOT).equals(value)) {
+                return format;
+            }
+        }
+        throw new SqlException(
+                SqlState.INVALID_PARAMETER_VALUE,
+                "unrecognized value for EXPLAIN option \"format\": \"" + value + "\"");
     }
 }

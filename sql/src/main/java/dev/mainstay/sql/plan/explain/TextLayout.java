@@ -17,15 +17,50 @@ final class TextLayout {
         this.measured = measured;
     }
 
-    List<String> write(ExplainNode root, Explain.Times times) {
+    List<String> write(ExplainNode root, Explain.Summary summary) {
         write(root, 0);
-        if (times.planning() >= 0) {
-            lines.add(String.format(Locale.ROOT, "Planning Time: %.3f ms", times.planning()));
+        if (options.hasSettings() && !summary.settings().isEmpty()) {
+            add(
+                    0,
+                    "Settings",
+                    summary.settings().entrySet().stream()
+                            .map(one -> one.getKey() + " = '" + one.getValue() + "'")
+                            .toList());
         }
-        if (times.execution() >= 0) {
-            lines.add(String.format(Locale.ROOT, "Execution Time: %.3f ms", times.execution()));
+        if (options.hasSummary()) {
+            lines.add(String.format(Locale.ROOT, "Planning Time: %.3f ms", summary.planning()));
+        }
+        boolean namesTables =
+                summary.triggers().stream().map(Explain.TriggerTime::table).distinct().count() > 1;
+        for (var trigger : summary.triggers()) {
+            var time =
+                    options.hasTiming()
+                            ? String.format(Locale.ROOT, "time=%.3f ", trigger.millis())
+                            : "";
+            add(
+                    0,
+                    "Trigger " + trigger.name() + (namesTables ? " on " + trigger.table() : ""),
+                    time + "calls=" + trigger.calls());
+        }
+        if (options.hasSummary() && measured != null) {
+            lines.add(String.format(Locale.ROOT, "Execution Time: %.3f ms", summary.execution()));
         }
         return lines;
+    }
+
+    /// Adds the counts that are not zero.
+    private void usage(int indent, ActualFigures.Usage usage) {
+        if (options.hasBuffers() && usage.tempRead() + usage.tempWritten() > 0) {
+            add(
+                    indent,
+                    "Buffers",
+                    "temp"
+                            + (usage.tempRead() > 0 ? " read=" + usage.tempRead() : "")
+                            + (usage.tempWritten() > 0 ? " written=" + usage.tempWritten() : ""));
+        }
+        if (options.hasWal() && usage.records() > 0) {
+            add(indent, "WAL", "records=" + usage.records() + " bytes=" + usage.bytes());
+        }
     }
 
     private void write(ExplainNode node, int depth) {
@@ -66,6 +101,7 @@ final class TextLayout {
             for (var note : node.notes(measured).entrySet()) {
                 add(indent, note.getKey(), note.getValue());
             }
+            usage(indent, run.usage());
         }
         for (var child : node.children) {
             write(child, indent);

@@ -1,4 +1,4 @@
-/// EXPLAIN: formats plans as text or JSON, in PostgreSQL's layout. Start at [Explain].
+/// EXPLAIN: formats plans as text, JSON, YAML or XML, in PostgreSQL's layout. Start at [Explain].
 @NullMarked
 package dev.mainstay.sql.plan.explain;
 

@@ -1,0 +1,102 @@
+package dev.mainstay.sql;
+
+import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.node.Executor;
+import dev.mainstay.sql.plan.explain.Explain;
+import dev.mainstay.sql.plan.explain.ExplainOptions;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.session.Engine.StatementContext;
+import dev.mainstay.sql.setting.Setting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/// One EXPLAIN: gets the plan, runs it if ANALYZE asks for that, and collects the figures.
+final class ExplainRun {
+
+    /// The parameters that PostgreSQL lists under SETTINGS.
+    private static final Pattern OF_PLANNER =
+            Pattern.compile(
+                    "enable_.*|geqo.*|jit_.*_cost|cpu_.*|.*_page_cost|.*_collapse_limit|.*parallel_(?!maintenance).*|.*_io_concurrency"
+                        + "|constraint_exclusion|cursor_tuple_fraction|effective_cache_size|hash_mem_multiplier|jit|plan_cache_mode|recursive_worktable_factor|search_path|temp_buffers|work_mem");
+
+    private final StatementContext work;
+    private ExplainOptions options = ExplainOptions.DEFAULT;
+
+    ExplainRun(ExplainStmt statement, StatementContext work) {
+        this.work = work;
+        for (var option : statement.options()) {
+            try {
+                options = options.with(option.defname(), option.text());
+            } catch (SqlException e) {
+                throw e.at(option.location() + 1);
+            }
+        }
+        options.check();
+    }
+
+    /// @param planner returns the plan for this run, which may be a custom plan
+    List<String> lines(
+            PlannedStatement prepared,
+            Function<PlannedStatement, Plan.Statement> planner,
+            Supplier<Execution> executions) {
+        long start = System.nanoTime();
+        var plan = planner.apply(prepared);
+        double planning = millisSince(start - prepared.planningNanos());
+        if (!options.isAnalyze()) {
+            return Explain.lines(
+                    plan,
+                    work.env().catalog(),
+                    options,
+                    null,
+                    new Explain.Summary(settings(), planning, List.of(), 0));
+        }
+        start = System.nanoTime();
+        try (var execution = executions.get()) {
+            var triggers = execution.measure();
+            try (var rows = Executor.open(plan, execution)) {
+                while (rows.next() != null) {}
+            }
+            double running = millisSince(start);
+            var times = new ArrayList<Explain.TriggerTime>();
+            triggers.measured()
+                    .forEach((name, actual) ->
+                            times.add(
+                                    new Explain.TriggerTime(
+                                            name.trigger(),
+                                            name.table(),
+                                            actual.totalNanos / StepMeasurements.MILLI,
+                                            actual.loops)));
+            return Explain.lines(
+                    plan,
+                    work.env().catalog(),
+                    options,
+                    step -> StepMeasurements.of(execution.statistics(step)),
+                    new Explain.Summary(settings(), planning, times, running));
+        }
+    }
+
+    private static double millisSince(long nanos) {
+        return (System.nanoTime() - nanos) / StepMeasurements.MILLI;
+    }
+
+    private Map<String, String> settings() {
+        var changed = new TreeMap<String, String>();
+        var backend = work.env().session().backend();
+        for (var setting : options.hasSettings() ? backend.settings() : List.<Setting>of()) {
+            var value = backend.rawSetting(setting.name());
+            if (value != null
+                    && !value.equals(setting.initial())
+                    && OF_PLANNER.matcher(setting.name()).matches()) {
+                changed.put(setting.name(), String.valueOf(work.env().setting(setting.name())));
+            }
+        }
+        return changed;
+    }
+}
