@@ -46,6 +46,12 @@ final class FromFunctionAnalyzer {
         boolean wasLateral = scope.isLateral;
         scope.isLateral = true;
         for (var item : items) {
+            if (!function.coldeflist().isEmpty() && !item.columns().isEmpty()) {
+                throw syntaxError(
+                                "multiple column definition lists are not allowed for the same"
+                                        + " function")
+                        .at(function.coldeflist().getFirst().location() + 1);
+            }
             var columns = function.coldeflist().isEmpty() ? item.columns() : function.coldeflist();
             table.add(item.call(), columns);
         }

@@ -42,10 +42,10 @@ final class RowComparisonAnalyzer {
         return switch (names.size() == 1 ? names.getFirst() : "") {
             case "=" -> new Expr.Bool(BoolKind.AND, pairs, location);
             case "<>" -> new Expr.Bool(BoolKind.OR, pairs, location);
-            case "<" -> ordered(RowCompareKind.LESS, pairs);
-            case "<=" -> ordered(RowCompareKind.LESS_OR_EQUAL, pairs);
-            case ">=" -> ordered(RowCompareKind.GREATER_OR_EQUAL, pairs);
-            case ">" -> ordered(RowCompareKind.GREATER, pairs);
+            case "<", "~<~" -> ordered(RowCompareKind.LESS, pairs);
+            case "<=", "~<=~" -> ordered(RowCompareKind.LESS_OR_EQUAL, pairs);
+            case ">=", "~>=~" -> ordered(RowCompareKind.GREATER_OR_EQUAL, pairs);
+            case ">", "~>~" -> ordered(RowCompareKind.GREATER, pairs);
             default ->
                     throw new SqlException(
                                     SqlState.FEATURE_NOT_SUPPORTED,

@@ -5,6 +5,7 @@ import dev.mainstay.sql.function.TriggerCalls;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.type.PgRecord;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +35,10 @@ public final class MeasuredTriggers implements TriggerCalls {
             TriggerEvent event,
             @Nullable PgRecord before,
             @Nullable PgRecord now,
-            @Nullable TransitionTables changes) {
+            @Nullable TransitionTables changes,
+            @Nullable List<Integer> assigned) {
         long start = System.nanoTime();
-        var result = calls.call(table, trigger, event, before, now, changes);
+        var result = calls.call(table, trigger, event, before, now, changes, assigned);
         var actual =
                 measured.computeIfAbsent(
                         new Name(trigger.name(), table.name()), _ -> new StepStatistics());

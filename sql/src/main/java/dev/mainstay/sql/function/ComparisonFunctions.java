@@ -4,12 +4,12 @@ import static dev.mainstay.sql.function.StrictArguments.bool;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.StrictArguments.integer;
-import static dev.mainstay.sql.function.StrictArguments.row;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.RecordCodec;
 import dev.mainstay.sql.type.Texts;
 import dev.mainstay.sql.type.Types;
 import java.util.Arrays;
@@ -50,8 +50,13 @@ public final class ComparisonFunctions {
             builtins.two(type + "eq", (_, a, b) -> int8(a) == unsigned(b))
                     .two(type + "neq", (_, a, b) -> int8(a) != unsigned(b));
         }
-        builtins.two("record_image_eq", (_, a, b) -> isSameImage(a, b))
-                .two("record_image_ne", (_, a, b) -> !isSameImage(a, b))
+        builtins.two("record_image_eq", (_, a, b) -> compareImages(a, b) == 0)
+                .two("record_image_ne", (_, a, b) -> compareImages(a, b) != 0)
+                .two("record_image_lt", (_, a, b) -> compareImages(a, b) < 0)
+                .two("record_image_le", (_, a, b) -> compareImages(a, b) <= 0)
+                .two("record_image_gt", (_, a, b) -> compareImages(a, b) > 0)
+                .two("record_image_ge", (_, a, b) -> compareImages(a, b) >= 0)
+                .two("btrecordimagecmp", (_, a, b) -> Integer.signum(compareImages(a, b)))
                 .two("booland_statefunc", (_, a, b) -> bool(a) && bool(b))
                 .two("boolor_statefunc", (_, a, b) -> bool(a) || bool(b));
     }
@@ -61,11 +66,14 @@ public final class ComparisonFunctions {
         return integer(value) & 0xFFFF_FFFFL;
     }
 
-    /// Returns true if two rows have the same binary form. `1.0` and `1.00` are equal, but their
+    /// Compares two rows by the binary forms of their fields. `1.0` and `1.00` are equal, but their
     /// images differ.
-    private static boolean isSameImage(@Nullable Object a, @Nullable Object b) {
-        var codec = Types.get(Oids.RECORD).codec();
-        return Arrays.equals(codec.encode(row(a)), codec.encode(row(b)));
+    private static int compareImages(@Nullable Object a, @Nullable Object b) {
+        return RecordCodec.compareFields(
+                StrictArguments.row(a),
+                StrictArguments.row(b),
+                (type, _, x, y) ->
+                        Arrays.compareUnsigned(type.codec().encode(x), type.codec().encode(y)));
     }
 
     private static void addExtremes(Builtins builtins, String type, Order order) {

@@ -286,6 +286,10 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     }
 
     private Body translate(Signature signature) {
+        if (signature.columns() != null && signature.routine().language().equals("sql")) {
+            // Only the call says which columns a function of type record must return.
+            new SqlBodyCheck(signature, catalog(), host.env().formats()).run();
+        }
         return signature.routine().language().equals("sql")
                 ? SqlBody.of(signature, catalog())
                 : compilePlpgsql(signature);

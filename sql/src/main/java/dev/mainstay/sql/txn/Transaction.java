@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// [#getNewest] and [#scanNewest] see everything.
 public final class Transaction {
 
-    /// Counts all writes for EXPLAIN (WAL).
-    public final WriteCounts written = new WriteCounts();
-
     /// The heap bytes at which the write buffer sends rows of [PrivateRanges] ahead, and spills.
     /// The transaction's other collections get a fraction each.
     static final long HEAP_BYTES = 8 << 20;
@@ -47,9 +44,9 @@ public final class Transaction {
     final WriteBuffer buffer;
     private final PrivateRanges privateRanges;
     private final ReadSet readSet;
-
     private final TablesInUse tables;
 
+    public final WriteCounts written = new WriteCounts();
     private final DeferredChecks deferred = new DeferredChecks();
     private final TransactionSnapshots snapshots = new TransactionSnapshots();
     final PendingLocks pendingLocks;
@@ -88,7 +85,6 @@ public final class Transaction {
         tables = new TablesInUse(this, store, readSet);
         pendingLocks = new PendingLocks(this, store, this::isOwn);
         moves = new RowMoves(this, store, privateRanges, collectionLimit());
-
         savepoints = new Savepoints(this, privateRanges);
     }
 
@@ -266,8 +262,7 @@ public final class Transaction {
                     SqlState.READ_ONLY_SQL_TRANSACTION, "cannot write in a read-only transaction");
         }
         beforeImages.save(key);
-        written.keys++;
-        written.bytes += key.length + (value == null ? 0 : value.length);
+        written.add(key, value);
         if (privateRanges.append(key, value, command, snapshots.depth())) {
             return;
         }

@@ -159,8 +159,23 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
 
     @Override
     public int compare(Object a, Object b, Collator collator) {
-        var left = ((PgRecord) a).withoutDropped();
-        var right = ((PgRecord) b).withoutDropped();
+        return compareFields(
+                (PgRecord) a,
+                (PgRecord) b,
+                (type, index, x, y) -> type.codec().compare(x, y, collator.field(index)));
+    }
+
+    /// Compares two values of the field at `index`.
+    @FunctionalInterface
+    public interface FieldOrder {
+        int compare(PgType type, int index, Object a, Object b);
+    }
+
+    /// Compares two rows by their first field that differs. Throws 42804 if their types differ up
+    /// to there.
+    public static int compareFields(PgRecord a, PgRecord b, FieldOrder fields) {
+        var left = a.withoutDropped();
+        var right = b.withoutDropped();
         int end = Math.min(left.fields().length, right.fields().length);
         for (int i = 0; i < end; i++) {
             var type = left.types().get(i);
@@ -176,9 +191,7 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
             var x = left.fields()[i];
             var y = right.fields()[i];
             int order =
-                    x == null || y == null
-                            ? ArrayCodec.nulls(x, y)
-                            : type.codec().compare(x, y, collator.field(i));
+                    x == null || y == null ? ArrayCodec.nulls(x, y) : fields.compare(type, i, x, y);
             if (order != 0) {
                 return order;
             }

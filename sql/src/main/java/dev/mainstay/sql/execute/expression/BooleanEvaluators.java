@@ -170,7 +170,11 @@ final class BooleanEvaluators {
                 Expr right,
                 Evaluator[] both,
                 ExpressionCompiler compiler) {
-            var operator = BuiltInOperators.exact(name, like.left(), like.right());
+            var operator =
+                    BuiltInOperators.exact(
+                            like.name().startsWith("~") ? "~" + name + "~" : name,
+                            like.left(),
+                            like.right());
             return CallEvaluators.binary(
                     CollatedOperators.of(
                             (operator == null ? like : operator).oid(),
