@@ -43,8 +43,8 @@ final class AddColumn {
         }
         var columns = new ColumnDdl(ddl, table.naming);
         columns.add(table.draft, definition);
-        new RowTypeUsers(ddl, table.draft.rowType).prepareNewColumn(table.draft);
         AlterTableState.withoutErrorPosition(() -> columns.finish(table.draft, definition));
+        new RowTypeUsers(ddl, table.draft.rowType).prepareNewColumn(table.draft);
         table.store(columns.sequences);
         if (table.draft.storage != 0) {
             fill(table.column(name), columns.sequences);
