@@ -80,6 +80,7 @@ final class PolicyRound {
             var writes = dice.times(8, this::write);
             for (int turn = 0; turn < 4; turn++) {
                 dice.times(turn == 0 ? 6 : 1, this::change).forEach(this::command);
+                servers.discardPlansOfPostgres();
                 takeTurn(reads, writes);
             }
             return Optional.empty();

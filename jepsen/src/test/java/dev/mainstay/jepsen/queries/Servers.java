@@ -168,6 +168,11 @@ final class Servers implements AutoCloseable {
         return isOpen ? Verdict.OPEN : Verdict.DIFFERENT;
     }
 
+    /// PostgreSQL 15 keeps a plan's policies after a role's memberships or attributes have changed.
+    void discardPlansOfPostgres() {
+        run(postgres, Statement.command("discard plans"));
+    }
+
     /// Runs a statement that only Mainstay understands.
     Answer askMainstay(String sql) {
         return run(mainstay, Statement.command(sql));
