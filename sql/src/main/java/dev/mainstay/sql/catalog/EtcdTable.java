@@ -35,17 +35,6 @@ final class EtcdTable {
             // These columns are generated, so that statements cannot set them.
             columns.add(column(number++, name, Oids.INT8, "NULL::bigint"));
         }
-        var part =
-                new Part(
-                        1,
-                        null,
-                        Oids.TEXT,
-                        false,
-                        false,
-                        TEXT_OPERATORS,
-                        Collation.C,
-                        0,
-                        Collator.C);
         return new Relation(
                 BuiltInObjects.ETCD_KEYS,
                 BuiltInObjects.HA,
@@ -53,22 +42,7 @@ final class EtcdTable {
                 RelationKind.TABLE,
                 BuiltInObjects.SUPERUSER,
                 List.copyOf(columns),
-                List.of(
-                        new Index(
-                                INDEX,
-                                "kv_pkey",
-                                STORAGE,
-                                List.of(part),
-                                List.of(),
-                                true,
-                                true,
-                                true,
-                                null,
-                                true,
-                                true,
-                                "btree",
-                                Map.of(),
-                                false)),
+                List.of(primaryIndex()),
                 List.of(
                         new Constraint(
                                 CONSTRAINT,
@@ -93,6 +67,35 @@ final class EtcdTable {
                 Map.of(),
                 0,
                 List.of());
+    }
+
+    private static Index primaryIndex() {
+        var part =
+                new Part(
+                        1,
+                        null,
+                        Oids.TEXT,
+                        false,
+                        false,
+                        TEXT_OPERATORS,
+                        Collation.C,
+                        0,
+                        Collator.C);
+        return new Index(
+                INDEX,
+                "kv_pkey",
+                STORAGE,
+                List.of(part),
+                List.of(),
+                true,
+                true,
+                true,
+                null,
+                true,
+                true,
+                "btree",
+                Map.of(),
+                false);
     }
 
     private static Column column(int number, String name, int type, @Nullable String generated) {
