@@ -84,7 +84,9 @@ final class AnalyzeTables {
                                         : TableLockMode.SHARE_UPDATE_EXCLUSIVE,
                                 isOn(statement, "skip_locked") ? LockWait.NEVER : LockWait.BLOCK));
         for (var table : tables) {
-            if (!locked.contains(table) && !statement.rels().isEmpty()) {
+            if (!locked.contains(table)
+                    && statement.rels().stream()
+                            .anyMatch(named -> named.relation().relname().equals(table.name()))) {
                 var message =
                         "skipping %s of \"%s\" --- lock not available"
                                 .formatted(

@@ -7,6 +7,7 @@ import dev.mainstay.sql.ast.SessionStmt.ReindexObjectType;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.ConcurrentIndexes;
 import dev.mainstay.sql.ddl.DdlContext;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Executes REINDEX and CLUSTER, which check that the objects exist and belong to the user, and
@@ -67,7 +69,10 @@ final class ReindexAndCluster {
     private List<Relation> indexed(int schema) {
         return catalog.relations().stream()
                 .filter(table -> Integer.compareUnsigned(table.oid(), CatalogKeys.FIRST_OID) >= 0)
-                .filter(table -> table.session() == 0 && !table.indexes().isEmpty())
+                .filter(table ->
+                        table.session() == 0
+                                && !table.indexes().isEmpty()
+                                && !table.isPartitioned())
                 .filter(table -> schema == 0 || table.namespace() == schema)
                 .toList();
     }
@@ -75,7 +80,7 @@ final class ReindexAndCluster {
     /// Executes REINDEX in the statement's one transaction.
     void reindex(SessionStmt.ReindexStmt statement, DdlContext ddl) {
         var tables = tables(statement);
-        tables.forEach(table -> DdlExecutor.reindex(table, index(statement), ddl));
+        tables.forEach(table -> DdlExecutor.reindex(table, index(statement, table), ddl));
         lock(
                 tables,
                 statement.isConcurrent()
@@ -90,15 +95,27 @@ final class ReindexAndCluster {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED, "cannot reindex system catalogs concurrently");
         }
-        tables(statement).forEach(table -> indexes.reindex(table.oid(), index(statement)));
+        tables(statement).forEach(table -> indexes.reindex(table.oid(), index(statement, table)));
     }
 
     /// Returns the name of the only index to rebuild, or null for all.
-    private static @Nullable String index(SessionStmt.ReindexStmt statement) {
+    private @Nullable String index(SessionStmt.ReindexStmt statement, Relation table) {
         var relation = statement.relation();
-        return relation != null && statement.kind() == ReindexObjectType.INDEX
-                ? relation.relname()
-                : null;
+        if (relation == null || statement.kind() != ReindexObjectType.INDEX) {
+            return null;
+        }
+        var named = check(relation, true);
+        if (named.oid() == table.oid()) {
+            return relation.relname();
+        }
+        // A partition may lack the index, and then no index has the empty name.
+        return named.indexes().stream()
+                .filter(index -> index.name().equals(relation.relname()))
+                .map(index -> table.index(InheritanceTree.ownPart(catalog, table, index.oid())))
+                .filter(Objects::nonNull)
+                .map(Relation.Index::name)
+                .findAny()
+                .orElse("");
     }
 
     /// Resolves the tables of a REINDEX, and checks that the user may rebuild their indexes.
@@ -108,7 +125,7 @@ final class ReindexAndCluster {
         List<Relation> tables;
         if (relation != null) {
             boolean isIndex = statement.kind() == ReindexObjectType.INDEX;
-            tables = List.of(check(relation, isIndex));
+            tables = InheritanceTree.leaves(catalog, check(relation, isIndex));
         } else if (statement.kind() == ReindexObjectType.SCHEMA && name != null) {
             var schema = catalog.namespace(name);
             if (schema == null) {

@@ -13,6 +13,7 @@ import dev.mainstay.sql.ast.ExpressionLocations;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogChangedException;
@@ -20,6 +21,7 @@ import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.TableChanges;
 import dev.mainstay.sql.ddl.CatalogRepair;
+import dev.mainstay.sql.ddl.ConcurrentDetach;
 import dev.mainstay.sql.ddl.ConcurrentIndexes;
 import dev.mainstay.sql.ddl.DdlContext;
 import dev.mainstay.sql.ddl.DdlExecutor;
@@ -363,6 +365,8 @@ public final class SqlEngine implements Engine {
         var indexes = new ConcurrentIndexes(phases, () -> ddl(work.get()));
         if (source.statement() instanceof SessionStmt.ReindexStmt reindex) {
             new ReindexAndCluster(first.env(), first.transaction()).reindex(reindex, indexes);
+        } else if (source.statement() instanceof TableStmt.AlterTableStmt detach) {
+            ConcurrentDetach.run(detach, phases, () -> ddl(work.get()));
         } else {
             indexes.run(source.statement());
         }

@@ -43,7 +43,8 @@ final class Coercions {
             }
             if (source != Oids.UNKNOWN
                     && !CoercionPath.find(types, target, source, context).exists()
-                    && !areRows(source, target)) {
+                    && !areRows(source, target)
+                    && !RowCoercion.inherits(analysis, source, target)) {
                 return false;
             }
         }
@@ -189,6 +190,9 @@ final class Coercions {
         }
         if (areRows(source, target)) {
             return expression;
+        }
+        if (RowCoercion.inherits(analysis, source, target)) {
+            return RowCoercion.toParent(analysis, expression, target);
         }
         throw cannotCast(source, target).at(mode.errorPosition(expression));
     }

@@ -1,5 +1,9 @@
 package dev.mainstay.sql.analyze;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.mainstay.sql.catalog.ColumnMap;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
@@ -63,6 +67,54 @@ final class RowCoercion {
         return base == target
                 ? result
                 : new Expr.CoerceToDomain(result, target, -1, mode.form(), mode.location());
+    }
+
+    /// Returns whether a type is the row type of a descendant of the table that has the type
+    /// `target`.
+    static boolean inherits(AnalysisState analysis, int source, int target) {
+        var table = analysis.catalog.relationOfType(source);
+        return table != null
+                && InheritanceTree.parents(analysis.catalog, table).stream()
+                        .anyMatch(parent ->
+                                parent.rowType() == target
+                                        || inherits(analysis, parent.rowType(), target));
+    }
+
+    /// Converts the row of a child to that of an ancestor; PostgreSQL's `ConvertRowtypeExpr`.
+    static Expr toParent(AnalysisState analysis, Expr row, int target) {
+        if (new Mutability(analysis.catalog).isVolatile(row)) {
+            throw SqlException.unsupported(
+                    "casting the result of a volatile function to the row type of a parent");
+        }
+        var parent = requireNonNull(analysis.catalog.relationOfType(target));
+        var numbers =
+                ColumnMap.of(parent, requireNonNull(analysis.catalog.relationOfType(row.type())));
+        var fields =
+                parent.columns().stream()
+                        .<Expr>map(column ->
+                                column.isDropped()
+                                        ? new Expr.Const(Oids.VOID, -1, null, 0)
+                                        : new Expr.Field(
+                                                row,
+                                                numbers.inChild(column.number()),
+                                                column.type(),
+                                                column.typmod(),
+                                                0))
+                        .toList();
+        var names =
+                parent.columns().stream()
+                        .map(column -> column.isDropped() ? "" : column.name())
+                        .toList();
+        var isNull =
+                new Expr.When(
+                        new Expr.NullTest(row, false, false, 0),
+                        new Expr.Const(target, -1, null, 0));
+        return new Expr.Case(
+                null,
+                List.of(isNull),
+                new Expr.Row(target, fields, names, 0),
+                target,
+                ExprLocations.of(row));
     }
 
     /// Returns the fields of a record, or null if they are known only at run time.

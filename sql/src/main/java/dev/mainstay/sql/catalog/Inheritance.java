@@ -35,6 +35,11 @@ public record Inheritance(
         parentParts = Map.copyOf(parentParts);
     }
 
+    /// Returns how a snapshot sees a partition whose concurrent detach has begun after it.
+    Inheritance stillAttached() {
+        return new Inheritance(parents, key, bound, false, inheritedOnly, parentParts);
+    }
+
     public boolean isPartition() {
         return bound != null;
     }

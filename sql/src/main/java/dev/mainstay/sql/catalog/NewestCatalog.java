@@ -27,7 +27,19 @@ public final class NewestCatalog {
             CatalogSnapshot seen, CatalogSnapshot newest) {
         var objects = new HashMap<Key, @Nullable CatalogObject>();
         for (var key : newest.differences(seen)) {
-            if (newest.object(key) instanceof Relation table && table.storage() != 0) {
+            if (newest.object(key) instanceof Relation table
+                    && table.storage() == 0
+                    && table.inheritance().isDetaching()) {
+                objects.put(
+                        key,
+                        with(
+                                table,
+                                table,
+                                seen.relation(table.oid()),
+                                0,
+                                table.columns(),
+                                table.indexes()));
+            } else if (newest.object(key) instanceof Relation table && table.storage() != 0) {
                 var old = seen.relation(table.oid());
                 if (table.sequence() == null && !table.equals(old)) {
                     objects.put(
@@ -72,7 +84,8 @@ public final class NewestCatalog {
 
     private static Relation adjusted(Relation table, Relation old, CatalogSnapshot newest) {
         if (table.storage() == old.storage()) {
-            return with(table, table, table.storage(), columns(table, old), indexes(table, old));
+            return with(
+                    table, table, old, table.storage(), columns(table, old), indexes(table, old));
         }
         // After TRUNCATE or a rewrite the old rows are read, if the newest catalog can decode them.
         // Otherwise the table is empty, as it is in PostgreSQL after every rewrite.
@@ -89,7 +102,7 @@ public final class NewestCatalog {
                 old.indexes().stream()
                         .map(index -> isPlain(index) ? index : index.unusable(index.storage()))
                         .toList();
-        return with(table, old, old.storage(), old.columns(), indexes);
+        return with(table, old, old, old.storage(), old.columns(), indexes);
     }
 
     /// Returns whether an index has no stored SQL, which might name objects that have been renamed
@@ -101,7 +114,7 @@ public final class NewestCatalog {
 
     private static Relation empty(Relation table) {
         var indexes = table.indexes().stream().map(index -> index.unusable(NO_ROWS)).toList();
-        return with(table, table, NO_ROWS, table.columns(), indexes);
+        return with(table, table, null, NO_ROWS, table.columns(), indexes);
     }
 
     /// The planner must not rely on a NOT NULL that is newer than the rows.
@@ -131,9 +144,11 @@ public final class NewestCatalog {
     }
 
     /// @param rules the descriptor whose constraints and triggers fit the columns
+    /// @param old the snapshot's version of the table, or null
     private static Relation with(
             Relation table,
             Relation rules,
+            @Nullable Relation old,
             int storage,
             List<Column> columns,
             List<Index> indexes) {
@@ -160,7 +175,9 @@ public final class NewestCatalog {
                 rules.triggers(),
                 table.replicaIdentity(),
                 table.rowSecurity(),
-                table.inheritance(),
+                old == null || old.inheritance().isDetaching()
+                        ? table.inheritance()
+                        : table.inheritance().stillAttached(),
                 table.flags());
     }
 }

@@ -2,7 +2,6 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Comparator;
@@ -12,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A row of `pg_publication`. Its tables and schemas are [PublicationMember]s.
 ///
-/// @param isViaRoot `publish_via_partition_root`, which changes nothing without partitions
+/// @param isViaRoot `publish_via_partition_root`: whether the changes of partitions are published
+///   as those of the highest table that the publication covers
 public record Publication(
         int oid,
         String name,
@@ -65,7 +65,7 @@ public record Publication(
 
     /// Returns whether a relation is a user's permanent table. No other can be published.
     public static boolean isPublishable(Relation relation) {
-        return relation.kind() == RelationKind.TABLE
+        return relation.kind().isTable()
                 && relation.session() == 0
                 && !relation.isUnlogged()
                 && Integer.compareUnsigned(relation.oid(), CatalogKeys.FIRST_OID) >= 0;
@@ -89,13 +89,28 @@ public record Publication(
         return (PublicationMember) catalog.object(PublicationMember.key(oid, object));
     }
 
-    /// Returns whether the publication covers a table: by its name, by its schema, or as one of all
-    /// tables.
+    /// Returns whether the publication covers a table: by its name, by its schema, as one of all
+    /// tables, or as a partition of a table that it covers.
     public boolean covers(CatalogView catalog, Relation table) {
         return isPublishable(table)
-                && (isForAllTables
-                        || member(catalog, table.oid()) != null
-                        || member(catalog, table.namespace()) != null);
+                && InheritanceTree.withAncestors(catalog, table).stream()
+                        .anyMatch(one -> lists(catalog, one));
+    }
+
+    private boolean lists(CatalogView catalog, Relation table) {
+        return isForAllTables
+                || member(catalog, table.oid()) != null
+                || member(catalog, table.namespace()) != null;
+    }
+
+    /// Returns the table as whose changes those of a covered table are published.
+    public Relation publishedAs(CatalogView catalog, Relation table) {
+        return isViaRoot
+                ? InheritanceTree.withAncestors(catalog, table).reversed().stream()
+                        .filter(one -> lists(catalog, one))
+                        .findFirst()
+                        .orElse(table)
+                : table;
     }
 
     /// Returns the member whose column list and row filter apply to a table. Returns null if the

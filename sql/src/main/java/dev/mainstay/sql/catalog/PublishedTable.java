@@ -6,6 +6,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ReplicaIdentityKind;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -16,11 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /// What a subscriber to some publications receives of one table, as pgoutput's `RelationSyncEntry`.
 ///
-/// @param columns the columns to send, in attribute order; never dropped or generated ones
+/// @param columns the columns to send, in the order that `target` has; never dropped or generated
+///   ones
 /// @param rowFilters for each action the conditions, as stored SQL, of which a row must meet one.
 ///   An action without an entry sends all rows
 /// @param identityColumns the attribute numbers of the replica identity, ascending
+/// @param target the table itself, or the partitioned table under whose name its changes are sent
 public record PublishedTable(
+        Relation target,
         Set<Action> actions,
         List<Column> columns,
         Map<Action, List<String>> rowFilters,
@@ -41,10 +45,25 @@ public record PublishedTable(
         }
         var actions = EnumSet.noneOf(Action.class);
         covering.forEach(publication -> actions.addAll(publication.actions()));
+        var target =
+                covering.stream()
+                        .map(one -> one.publishedAs(catalog, table))
+                        .min(
+                                Comparator.comparingInt(
+                                        one -> InheritanceTree.withAncestors(catalog, one).size()))
+                        .orElseThrow();
+        var deciding =
+                covering.stream()
+                        .filter(one -> one.publishedAs(catalog, table).oid() == target.oid())
+                        .toList();
+        var numbers = ColumnMap.of(target, table);
         return new PublishedTable(
+                target,
                 Set.copyOf(actions),
-                commonColumns(catalog, covering, table),
-                rowFilters(catalog, covering, table),
+                commonColumns(catalog, deciding, target).stream()
+                        .map(column -> table.column(numbers.inChild(column.number())))
+                        .toList(),
+                rowFilters(catalog, deciding, target),
                 table.replicaIdentity().kind(),
                 ReplicaIdentity.columnsOf(table));
     }

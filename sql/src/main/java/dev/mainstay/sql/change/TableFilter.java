@@ -5,6 +5,8 @@ import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.analyze.RegTypeNames;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.ColumnMap;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.PastCatalog;
 import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
@@ -79,7 +81,8 @@ final class TableFilter {
                 throw e;
             }
         }
-        if (table == null || !isFollowed(table)) {
+        if (table == null
+                || !(isFollowed(table) || (table.isPartitioned() && table.session() == 0))) {
             throw new SqlException(
                             SqlState.WRONG_OBJECT_TYPE, "\"" + text + "\" cannot be followed")
                     .withHint(
@@ -107,14 +110,37 @@ final class TableFilter {
     }
 
     boolean has(Relation table, CatalogView then) {
-        return isFollowed(table)
-                && (names == null || names.contains(Name.of(table, then)))
-                && readable.computeIfAbsent(table.oid(), _ -> mayRead(table, then));
+        return isFollowed(table) && readThrough(table, then) != null;
+    }
+
+    /// Returns the table by whose name, privileges and policies a table is read: the table itself,
+    /// or a partitioned table above it. Returns null if there is none.
+    private @Nullable Relation readThrough(Relation table, CatalogView then) {
+        for (var one : InheritanceTree.withAncestors(then, table)) {
+            if ((names == null || names.contains(Name.of(one, then)))
+                    && readable.computeIfAbsent(one.oid(), _ -> mayRead(one, then))) {
+                return one;
+            }
+        }
+        return null;
     }
 
     /// Returns the test that today's row level security puts on the rows of a version of a table,
     /// or null if the user may read all rows.
     @Nullable Predicate<@Nullable Object[]> visibleRows(Relation table, CatalogView then) {
+        var named = table.inheritance().isPartition() ? readThrough(table, then) : table;
+        if (named == null) {
+            return _ -> false;
+        }
+        var test = ownPolicies(named, then);
+        if (test == null || named.oid() == table.oid()) {
+            return test;
+        }
+        var columns = ColumnMap.of(named, table);
+        return row -> test.test(columns.toParent(row));
+    }
+
+    private @Nullable Predicate<@Nullable Object[]> ownPolicies(Relation table, CatalogView then) {
         var known = policies.get(table.oid());
         if (known == null || known.version != table.version()) {
             var latest = latest(table);

@@ -42,7 +42,7 @@ final class AlterTable {
         switch (statement.cmds().getFirst()) {
             case AlterTableCmd.AttachPartition attach -> partitions.attach(relation, attach);
             case AlterTableCmd.DetachPartition detach ->
-                    new ConcurrentDetach(ddl).runAtOnce(relation, detach);
+                    new ConcurrentDetach(ddl).begin(relation, detach);
             default ->
                     new RecursiveAlter(ddl, relation, statement.cmds())
                             .run(!name.inh(), lock(statement));
@@ -66,7 +66,8 @@ final class AlterTable {
                         case AlterTableCmd.SwitchTrigger _ -> TableLockMode.SHARE_ROW_EXCLUSIVE;
                         case AlterTableCmd.AttachPartition _ ->
                                 TableLockMode.SHARE_UPDATE_EXCLUSIVE;
-                        case AlterTableCmd.DetachPartition detach when detach.isFinalize() ->
+                        case AlterTableCmd.DetachPartition detach
+                                when detach.concurrent() || detach.isFinalize() ->
                                 TableLockMode.SHARE_UPDATE_EXCLUSIVE;
                         default -> TableLockMode.ACCESS_EXCLUSIVE;
                     };

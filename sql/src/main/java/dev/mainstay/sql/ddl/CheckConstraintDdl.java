@@ -1,12 +1,14 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.analyze.DdlExpressionKind;
+import dev.mainstay.sql.ast.TableElement;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// CHECK constraints of tables.
 final class CheckConstraintDdl {
@@ -26,31 +28,35 @@ final class CheckConstraintDdl {
         }
         var condition =
                 new StoredSqlWriter(ddl).condition(written, table.build(), DdlExpressionKind.CHECK);
+        return add(table, constraint.conname(), condition, constraint.attributes());
+    }
+
+    /// @param name null to generate one
+    Relation.Constraint add(
+            RelationDraft table,
+            @Nullable String name,
+            StoredSqlWriter.Stored condition,
+            TableElement.Attributes attributes) {
         var merged =
                 new InheritedColumns(ddl, table)
-                        .mergeLocalCheck(
-                                constraint.conname(),
-                                condition.text(),
-                                constraint.attributes().isNoInherit());
+                        .mergeLocalCheck(name, condition.text(), attributes.isNoInherit());
         if (merged != null) {
             return merged;
         }
         var columns = condition.columns();
         var draft =
-                new ConstraintDraft(
-                        ddl.newOid(), name(table, constraint, columns), ConstraintKind.CHECK);
+                new ConstraintDraft(ddl.newOid(), name(table, name, columns), ConstraintKind.CHECK);
         draft.columns = columns;
         draft.expression = condition.text();
-        draft.isValidated = !constraint.attributes().skipValidation();
-        draft.isNoInherit = constraint.attributes().isNoInherit();
+        draft.isValidated = !attributes.skipValidation();
+        draft.isNoInherit = attributes.isNoInherit();
         var added = draft.build();
         table.constraints.add(added);
         table.refer(added.oid(), condition.references(added.oid(), table.oid));
         return added;
     }
 
-    private String name(RelationDraft table, Constraint constraint, List<Integer> columns) {
-        var given = constraint.conname();
+    private String name(RelationDraft table, @Nullable String given, List<Integer> columns) {
         if (given == null) {
             var column = columns.size() == 1 ? table.columns.get(columns.getFirst() - 1) : null;
             return naming.constraint(

@@ -74,6 +74,11 @@ public final class ConcurrentIndexes {
         }
         int oid = targets.getFirst().object();
         var table = Objects.requireNonNull(ddl.view().tableOfIndex(oid));
+        if (table.isPartitioned() && table.session() == 0) {
+            throw refusal(
+                    "cannot drop partitioned index \"%s\" concurrently"
+                            .formatted(Objects.requireNonNull(table.index(oid)).name()));
+        }
         if (table.session() != 0) {
             new ObjectRemoval(ddl).drop(targets, DropBehavior.RESTRICT);
             return 0;

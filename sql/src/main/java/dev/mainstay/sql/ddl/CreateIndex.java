@@ -287,6 +287,13 @@ final class CreateIndex {
     }
 
     private void checkImmutable(StoredSqlWriter.Stored text, String what, int owner) {
+        if (ExprTree.contains(
+                text.expression(),
+                part -> part instanceof Expr.Var column && column.attribute() < 0)) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "index creation on system columns is not supported");
+        }
         requireImmutable(text, what);
         // The expression may call functions of the table's owner.
         ddl.backend().runRestricted(owner, () -> checkConstants(text.expression()));

@@ -150,9 +150,13 @@ final class PartitionDdl {
     /// Makes a partition a table of its own. It keeps its indexes, keys and checks, and loses the
     /// triggers of its parent.
     void detach(Relation parent, Relation partition) {
-        ddl.lock(partition, TableLockMode.ACCESS_EXCLUSIVE);
-        ddl.checkUnused(partition, "ALTER TABLE");
         new ReferencedPartitions(ddl).release(partition, true);
+        // A statement that routes rows through the parent holds the locks of the tables that it
+        // fills.
+
+        InheritanceTree.withAllDescendants(ddl.view(), partition)
+                .forEach(one -> ddl.lock(one, TableLockMode.ACCESS_EXCLUSIVE));
+        ddl.checkUnused(partition, "ALTER TABLE");
         var table = ddl.current(partition.oid());
         var draft = new RelationDraft(table);
         draft.parents.clear();

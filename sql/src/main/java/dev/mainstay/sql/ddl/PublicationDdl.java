@@ -72,7 +72,8 @@ final class PublicationDdl {
             checkHasMembers(publication, "Tables");
         }
         switch (statement.action()) {
-            case OPTIONS -> ddl.put(withOptions(publication, statement.options()));
+            case OPTIONS ->
+                    ddl.put(checkRestrictions(withOptions(publication, statement.options())));
             case ADD -> members.add();
             case SET -> members.set();
             case DROP -> members.drop();
@@ -228,5 +229,29 @@ final class PublicationDdl {
                     });
         }
         return actions;
+    }
+
+    /// Refuses a row filter or column list of a partitioned table that no longer would apply.
+    private Publication checkRestrictions(Publication publication) {
+        for (var member : publication.members(ddl.view())) {
+            var table = member.isSchema() ? null : ddl.view().relation(member.object());
+            if (!publication.isViaRoot()
+                    && table != null
+                    && table.isPartitioned()
+                    && (member.rowFilter() != null || !member.columns().isEmpty())) {
+                throw new SqlException(
+                                SqlState.INVALID_PARAMETER_VALUE,
+                                "cannot set parameter \"publish_via_partition_root\" to false for publication \"%s\""
+                                        .formatted(publication.name()))
+                        .withDetail(
+                                "The publication contains a %s for partitioned table \"%s\", which is not allowed when \"publish_via_partition_root\" is false."
+                                        .formatted(
+                                                member.rowFilter() != null
+                                                        ? "WHERE clause"
+                                                        : "column list",
+                                                table.name()));
+            }
+        }
+        return publication;
     }
 }

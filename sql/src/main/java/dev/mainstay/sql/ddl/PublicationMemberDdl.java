@@ -6,6 +6,7 @@ import dev.mainstay.sql.ast.ObjectStmt.PublicationTable;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
@@ -135,6 +136,7 @@ final class PublicationMemberDdl {
     /// Resolves and locks the statement's tables, and returns them by oid.
     private Map<Integer, NamedTable> tables() {
         var tables = new LinkedHashMap<Integer, NamedTable>();
+        var children = new ArrayList<NamedTable>();
         for (var written : writtenTables) {
             Interrupts.check();
             var found = ddl.get(written.relation());
@@ -154,6 +156,18 @@ final class PublicationMemberDdl {
             if (earlier != null) {
                 checkRepeatable(relation, earlier.written, written);
             }
+            if (written.relation().inh() && !relation.isPartitioned()) {
+                InheritanceTree.withDescendants(ddl.view(), relation).stream()
+                        .skip(1)
+                        .forEach(child -> children.add(new NamedTable(child, written)));
+            }
+        }
+        for (var child : children) {
+            ddl.lock(child.relation, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
+            var earlier = tables.putIfAbsent(child.relation.oid(), child);
+            if (earlier != null && !earlier.equals(child)) {
+                checkRepeatable(child.relation, earlier.written, child.written);
+            }
         }
         return tables;
     }
@@ -172,6 +186,11 @@ final class PublicationMemberDdl {
     private PublicationMember member(NamedTable table, boolean hasSchemas) {
         var relation = table.relation;
         var where = table.written.whereClause();
+        if (relation.isPartitioned()
+                && !publication.isViaRoot()
+                && (where != null || !table.written.columns().isEmpty())) {
+            throw notViaRoot(relation, where != null);
+        }
         var filter = where == null ? null : RowFilterAnalysis.of(ddl, where, relation);
         if (!table.written.columns().isEmpty() && (hasSchemas || !schemas.isEmpty())) {
             var schema = Objects.requireNonNull(ddl.view().namespace(relation.namespace()));
@@ -191,6 +210,22 @@ final class PublicationMemberDdl {
                 columns(relation, table.written.columns()),
                 filter == null ? null : filter.text(),
                 filter == null ? List.of() : filter.references(0, relation.oid()));
+    }
+
+    private SqlException notViaRoot(Relation table, boolean isFilter) {
+        var schema = Objects.requireNonNull(ddl.view().namespace(table.namespace()));
+        var message =
+                isFilter
+                        ? "cannot use publication WHERE clause for relation \"%s\""
+                                .formatted(table.name())
+                        : "cannot use column list for relation \"%s.%s\" in publication \"%s\""
+                                .formatted(schema.name(), table.name(), publication.name());
+        var detail =
+                isFilter
+                        ? "WHERE clause cannot be used for a partitioned table"
+                        : "Column lists cannot be specified for partitioned tables";
+        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message)
+                .withDetail(detail + " when publish_via_partition_root is false.");
     }
 
     private static List<Integer> columns(Relation table, List<String> names) {
@@ -228,7 +263,7 @@ final class PublicationMemberDdl {
     }
 
     private static String kind(Relation unpublishable) {
-        if (unpublishable.kind() != RelationKind.TABLE) {
+        if (!unpublishable.kind().isTable()) {
             return ObjectDescriptions.kind(unpublishable);
         }
         if (Integer.compareUnsigned(unpublishable.oid(), CatalogKeys.FIRST_OID) < 0) {

@@ -117,6 +117,9 @@ final class ReferencedPartitions {
         for (var other : ddl.view().referencing(partition.oid())) {
             for (var key : keysTo(other, partition.oid())) {
                 if (InheritanceTree.isForReferencedPartition(other, key)) {
+                    ddl.lock(
+                            other,
+                            isRemoved ? TableLockMode.ACCESS_EXCLUSIVE : TableLockMode.SHARE);
                     InheritanceTree.withAllDescendants(ddl.view(), other)
                             .forEach(table -> ddl.lock(table, TableLockMode.SHARE));
                     ddl.rewrite().checkUnreferenced(ddl.rewriteContext(), other, key);

@@ -34,6 +34,11 @@ final class Reindex {
     }
 
     private static boolean isSuspect(Relation table, Index index) {
+        // An index of a partitioned table has no entries, and is invalid only while a partition
+        // lacks it.
+        if (table.isPartitioned()) {
+            return false;
+        }
         return !index.isValid()
                 || table.references().stream()
                         .anyMatch(reference ->
@@ -74,7 +79,11 @@ final class Reindex {
         var wrong = new ArrayList<Index>();
         for (var index : indexes) {
             var updated = IndexDraft.updated(index, ddl);
-            if (isSuspect(table, index)
+            if (table.isPartitioned()) {
+                var pattern = new IndexDraft(updated);
+                pattern.isValid = index.isValid();
+                updated = pattern.build();
+            } else if (isSuspect(table, index)
                     || index.parts().stream().anyMatch(part -> !part.collator().isCurrent())
                     || !ddl.rewrite().hasSameKeys(ddl.rewriteContext(), table, index, updated)) {
                 wrong.add(index);

@@ -116,7 +116,7 @@ final class RelationDraft {
                         ? List.copyOf(indexes)
                         : indexes.stream().map(IndexDraft::withoutStorage).toList(),
                 List.copyOf(constraints),
-                storage,
+                partitionKey == null ? storage : 0,
                 definition,
                 sequence,
                 rowType,

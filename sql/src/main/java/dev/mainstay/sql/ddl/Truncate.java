@@ -104,12 +104,13 @@ final class Truncate {
     /// Returns the tables that refer to a table, with their partitions, which have no key of their
     /// own for a referenced partition.
     private List<Relation> referencing(Relation table) {
-        return ddl.view().referencing(table.oid()).stream()
-                .flatMap(other ->
-                        other.isPartitioned()
-                                ? InheritanceTree.withAllDescendants(ddl.view(), other).stream()
-                                : Stream.of(other))
-                .toList();
+        return ddl.view().referencing(table.oid()).stream().flatMap(this::withPartitions).toList();
+    }
+
+    private Stream<Relation> withPartitions(Relation table) {
+        return table.isPartitioned()
+                ? InheritanceTree.withAllDescendants(ddl.view(), table).stream()
+                : Stream.of(table);
     }
 
     private void addReferencing() {
@@ -131,7 +132,10 @@ final class Truncate {
 
     private void checkReferences(TruncateStmt statement) {
         var emptied = new HashSet<>(tables.keySet());
-        statement.skipped().forEach(name -> emptied.add(ddl.get(name).relation().oid()));
+        statement.skipped().stream()
+                .map(name -> ddl.get(name).relation())
+                .flatMap(this::withPartitions)
+                .forEach(table -> emptied.add(table.oid()));
         for (var table : tables.values()) {
             for (var referencing : referencing(table)) {
                 if (!emptied.contains(referencing.oid())) {

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.decode;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.type.Formats;
@@ -88,10 +89,18 @@ final class DecodedCatalog {
     private static @Nullable DecodedTable takeParent(
             DecodedTable child, Map<Integer, DecodedTable> left) {
         for (var constraint : child.relation.constraints()) {
-            var parent =
-                    constraint.foreign() == null ? null : left.remove(constraint.foreign().table());
-            if (parent != null) {
-                return parent;
+            var referenced =
+                    constraint.foreign() == null
+                            ? null
+                            : child.catalog.relation(constraint.foreign().table());
+            for (var leaf :
+                    referenced == null
+                            ? List.<Relation>of()
+                            : InheritanceTree.leaves(child.catalog, referenced)) {
+                var parent = left.remove(leaf.oid());
+                if (parent != null) {
+                    return parent;
+                }
             }
         }
         return null;

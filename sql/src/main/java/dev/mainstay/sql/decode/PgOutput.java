@@ -1,6 +1,9 @@
 package dev.mainstay.sql.decode;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Publication.Action;
 import dev.mainstay.sql.catalog.PublishedTable;
 import dev.mainstay.sql.catalog.Relation;
@@ -21,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The output plugin `pgoutput`: PostgreSQL's logical replication messages, in protocol versions 1
@@ -60,6 +64,7 @@ final class PgOutput implements OutputPlugin {
 
     /// All that the Relation and Type messages of a table depend on.
     private record Description(
+            int oid,
             String schema,
             String name,
             ReplicaIdentityKind identity,
@@ -182,8 +187,9 @@ final class PgOutput implements OutputPlugin {
                         .toList();
         var description =
                 new Description(
-                        table.schema,
-                        table.relation.name(),
+                        published.target().oid(),
+                        table.schema(published.target().namespace()),
+                        published.target().name(),
                         table.isIdentityFull() ? ReplicaIdentityKind.FULL : published.identity(),
                         table.identity,
                         published.columns(),
@@ -220,7 +226,7 @@ final class PgOutput implements OutputPlugin {
                             .int64(queue.commitMicros())
                             .int32(queue.xid()));
         }
-        if (description.equals(described.put(table.relation.oid(), description))) {
+        if (description.equals(described.put(description.oid, description))) {
             return;
         }
         for (var type : description.types) {
@@ -235,7 +241,7 @@ final class PgOutput implements OutputPlugin {
         var message =
                 queue.newMessage()
                         .int8('R')
-                        .int32(table.relation.oid())
+                        .int32(description.oid)
                         .string(description.schema)
                         .string(description.name)
                         .int8(description.identity.letter())
@@ -274,7 +280,7 @@ final class PgOutput implements OutputPlugin {
         var message =
                 queue.newMessage()
                         .int8(!hadRow ? 'I' : hasRow ? 'U' : 'D')
-                        .int32(table.relation.oid());
+                        .int32(published.description.oid);
         if (hadRow && (!hasRow || change.needsOldIdentity())) {
             message.int8(table.isIdentityFull() ? 'O' : 'K').int16(columns.size());
             for (var column : columns) {
@@ -316,12 +322,17 @@ final class PgOutput implements OutputPlugin {
     @Override
     public void truncate(
             List<DecodedTable> truncated, boolean isCascade, boolean restartsIdentity) {
+        var all = truncated.stream().map(table -> table.relation.oid()).collect(Collectors.toSet());
+        var seen = new HashSet<Integer>();
         var oids = new ArrayList<Integer>();
         for (var table : truncated) {
             var published = published(table).orElseThrow();
-            if (published.actions.contains(Action.TRUNCATE)) {
+            int oid = published.description.oid;
+            if (published.actions.contains(Action.TRUNCATE)
+                    && seen.add(oid)
+                    && (oid == table.relation.oid() || isWhole(table.catalog, oid, all))) {
                 prepare(table, published.description);
-                oids.add(table.relation.oid());
+                oids.add(oid);
             }
         }
         if (!oids.isEmpty()) {
@@ -333,6 +344,16 @@ final class PgOutput implements OutputPlugin {
             oids.forEach(message::int32);
             queue.addChange(message);
         }
+    }
+
+    /// Returns whether all partitions of a table were truncated. As in PostgreSQL, the subscriber
+    /// of a partitioned table learns nothing of the TRUNCATE of only some.
+    private static boolean isWhole(CatalogView catalog, int partitioned, Set<Integer> truncated) {
+        return InheritanceTree.leaves(
+                        catalog, Objects.requireNonNull(catalog.relation(partitioned)))
+                .stream()
+                .filter(Publication::isPublishable)
+                .allMatch(leaf -> truncated.contains(leaf.oid()));
     }
 
     @Override

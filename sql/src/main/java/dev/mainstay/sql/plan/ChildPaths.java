@@ -15,8 +15,10 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.RuntimePruning;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.query.TableUse;
+import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.Zone;
 import java.util.ArrayList;
@@ -149,18 +151,66 @@ final class ChildPaths {
 
     private Family inheritors() {
         var children =
-                InheritanceTree.withDescendants(catalog, root).stream().map(this::child).toList();
+                InheritanceTree.withDescendants(catalog, root).stream()
+                        .filter(table -> !isExcluded(table))
+                        .map(this::child)
+                        .toList();
         return new Family(root, children, null, new int[0]);
+    }
+
+    /// Returns whether the filters contradict a check of the table, like PostgreSQL's
+    /// `relation_excluded_by_constraints`. Only a check that is as old as the snapshot counts.
+    private boolean isExcluded(Relation table) {
+        var seen = catalog.ofSnapshot().relation(table.oid());
+        if (past != null
+                || seen == null
+                || filters.isEmpty()
+                || !level.planning.context.isEnabled("constraint_exclusion")) {
+            return false;
+        }
+        var given = BaseTable.expressions(filters);
+        var planned = ColumnMap.of(root, table).renumberedChild();
+        for (var check : table.constraints()) {
+            var text = check.expression();
+            if (text != null && check.isValidated() && seen.constraints().contains(check)) {
+                for (var part :
+                        Simplifier.conjuncts(
+                                IndexExpressions.read(named, planned, text, Oids.BOOL))) {
+                    var opposite =
+                            part instanceof Expr.OperatorCall call
+                                            && call.kind() == OperatorForm.PLAIN
+                                            && call.arguments().getLast() instanceof Expr.Const
+                                    ? OperatorFamilies.negator(call)
+                                    : null;
+                    if (opposite != null
+                            && isOverColumn(opposite)
+                            && PredicateImplication.follows(opposite, given)) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
+    /// A comparison of a function's result, or of a local time with a moment, may have changed
+    /// since the check was tested.
+    private static boolean isOverColumn(Expr.OperatorCall call) {
+        return Simplifier.withoutRelabel(call.arguments().getFirst()) instanceof Expr.Var column
+                && (column.type() == Oids.TIMESTAMPTZ)
+                        == (call.arguments().getLast().type() == Oids.TIMESTAMPTZ);
     }
 
     private Family partitions(Relation parent) {
         var map = PartitionMap.of(parent, catalog);
         // The types and functions of a past key may mean something else today.
         boolean canMatch =
-                past == null
-                        || map.key().parts().stream()
-                                .allMatch(part ->
-                                        part.expression() == null && Types.of(part.type()) != null);
+                level.planning.context.isEnabled("enable_partition_pruning")
+                        && (past == null
+                                || map.key().parts().stream()
+                                        .allMatch(part ->
+                                                part.expression() == null
+                                                        && Types.of(part.type()) != null));
         var matcher = canMatch ? new PartitionMatcher(named, root, parent) : null;
         var filter =
                 matcher == null

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// this, as in `ExecRelCheck`.
 public final class RowRuleReader {
 
+    private static final int TABLE_OID = -6;
+
     private RowRuleReader() {}
 
     public static Plan.RowRules read(Relation table, PlanContext context) {
@@ -90,6 +92,9 @@ public final class RowRuleReader {
     public static Expr row(Relation table, Expr expression) {
         if (!(expression instanceof Expr.Var column)) {
             return ExprTree.map(expression, child -> row(table, child));
+        }
+        if (column.attribute() == TABLE_OID) {
+            return new Expr.Const(column.type(), -1, Integer.toUnsignedLong(table.oid()), 0);
         }
         return column.attribute() == 0
                 ? whole(table, column.type())

@@ -125,7 +125,7 @@ public interface Engine {
         return executeDdl(source, BoundParameters.NONE, work);
     }
 
-    /// Executes CREATE INDEX, DROP INDEX or REINDEX with CONCURRENTLY.
+    /// Executes CREATE INDEX, DROP INDEX, REINDEX or DETACH PARTITION with CONCURRENTLY.
     ///
     /// @param work returns the session's state in the running phase
     void executeConcurrently(

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.analyze.BoundParameters;
+import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.PreparableStmt;
@@ -200,7 +201,10 @@ final class StatementDispatcher {
         var tag = CommandTag.of(statement);
         boolean isConcurrent = isConcurrent(statement);
         if (isConcurrent) {
-            checkAlone(tag + " CONCURRENTLY");
+            checkAlone(
+                    tag
+                            + (statement instanceof TableStmt.AlterTableStmt ? " ... DETACH" : "")
+                            + " CONCURRENTLY");
         } else if (statement instanceof ObjectStmt.CreatedbStmt
                 || statement instanceof ObjectStmt.DropdbStmt) {
             checkAlone(tag);
@@ -252,6 +256,9 @@ final class StatementDispatcher {
         return switch (statement) {
             case SessionStmt.ReindexStmt reindex -> reindex.isConcurrent();
             case TableStmt.IndexStmt index -> index.concurrent();
+            case TableStmt.AlterTableStmt alter ->
+                    alter.cmds().getFirst() instanceof AlterTableCmd.DetachPartition detach
+                            && detach.concurrent();
             case ObjectStmt.DropStmt drop -> drop.concurrent();
             default -> false;
         };

@@ -62,7 +62,7 @@ final class SubscriptionChanges {
                             null,
                             remote.schema(),
                             remote.name(),
-                            false,
+                            isPartitioned(remote),
                             Persistence.PERMANENT,
                             null,
                             -1);
@@ -128,5 +128,13 @@ final class SubscriptionChanges {
     void close() {
         appliers.values().forEach(TableApplier::close);
         appliers.clear();
+    }
+
+    /// The rows of a partitioned table are those of its partitions; inheritance children keep
+    /// theirs.
+    private boolean isPartitioned(RemoteRelation remote) {
+        var schema = context.view().namespace(remote.schema());
+        var table = schema == null ? null : context.view().relation(schema.oid(), remote.name());
+        return table != null && table.isPartitioned();
     }
 }

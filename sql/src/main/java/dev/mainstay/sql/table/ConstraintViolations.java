@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.catalog.ColumnMap;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -16,6 +17,7 @@ import dev.mainstay.sql.type.TextSlices;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the errors for violated constraints of one table. Drivers read the names from the error's
@@ -27,6 +29,7 @@ final class ConstraintViolations {
     private final TableLayout layout;
     private final Relation table;
     private final Execution execution;
+    private Function<@Nullable Object[], @Nullable String> shownRow = this::ownRow;
 
     ConstraintViolations(TableLayout layout, Execution execution) {
         this.layout = layout;
@@ -82,13 +85,14 @@ final class ConstraintViolations {
                 SqlState.INSUFFICIENT_PRIVILEGE, violation + " for table \"" + table.name() + "\"");
     }
 
-    SqlException partition(@Nullable Object[] row) {
+    /// @param partition this table or one of its ancestors
+    SqlException partition(Relation partition, @Nullable Object[] row) {
         return new SqlException(
                         SqlState.CHECK_VIOLATION,
                         "new row for relation \"%s\" violates partition constraint"
-                                .formatted(table.name()))
+                                .formatted(partition.name()))
                 .withDetail(failingRow(row))
-                .about(schema(), table.name(), null, null, null);
+                .about(schema(), partition.name(), null, null, null);
     }
 
     /// Returns the error for a routed row that a BEFORE trigger has put outside its partition.
@@ -101,7 +105,7 @@ final class ConstraintViolations {
                                         && table.inheritance().parentPart(trigger.oid()) != 0)
                         .findFirst();
         return inherited.isEmpty()
-                ? partition(row)
+                ? partition(table, row)
                 : new SqlException(
                                 SqlState.FEATURE_NOT_SUPPORTED,
                                 "moving row to another partition during a BEFORE FOR EACH ROW"
@@ -232,7 +236,17 @@ final class ConstraintViolations {
         return "Key (%s)=(%s)".formatted(String.join(", ", names), texts(types, values, false));
     }
 
+    /// Shows the rows of a partition or inheritance child with the columns, and by the privileges,
+    /// of the table that the statement names.
+    void showRowsAs(ConstraintViolations named, ColumnMap columns) {
+        shownRow = row -> named.ownRow(columns.toParent(row));
+    }
+
     private @Nullable String failingRow(@Nullable Object[] row) {
+        return shownRow.apply(row);
+    }
+
+    private @Nullable String ownRow(@Nullable Object[] row) {
         var names = new ArrayList<String>();
         var types = new ArrayList<PgType>();
         var values = new ArrayList<@Nullable Object>();

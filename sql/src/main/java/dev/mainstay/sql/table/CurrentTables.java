@@ -153,6 +153,12 @@ final class CurrentTables {
                 && (newest.revision() == 0 || newest.isSame(execution.transaction().get(key)));
     }
 
+    /// Returns whether DETACH PARTITION CONCURRENTLY has begun for a table since the snapshot.
+    boolean isDetaching(Relation table) {
+        var newest = isCurrent(table) ? null : newest(table.oid());
+        return newest != null && newest.table.inheritance().isDetaching();
+    }
+
     /// Locks a partition or inheritance child whose rows the statement has read and will change.
     /// Throws 40001 if DDL has changed the table.
     Relation lockForWriting(Relation child) {

@@ -100,6 +100,11 @@ final class PartitionRouter {
 
     /// Returns whether a row lies within the bounds of the table and of all its ancestors.
     boolean fits(@Nullable Object[] row) {
+        return rejecting(row) == null;
+    }
+
+    /// Returns the table or ancestor whose bound a row violates, or null.
+    @Nullable Relation rejecting(@Nullable Object[] row) {
         var child = table;
         for (var parent = InheritanceTree.partitionedParent(catalog, child);
                 parent != null;
@@ -112,10 +117,10 @@ final class PartitionRouter {
             int position = map.find(level.key(row), PartitionHash::of);
             if (position == PartitionMap.NONE
                     || map.partitions().get(position).oid() != child.oid()) {
-                return false;
+                return child;
             }
             child = parent;
         }
-        return true;
+        return null;
     }
 }

@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
+import dev.mainstay.sql.txn.Isolation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -87,6 +88,14 @@ final class PartitionedKeys {
         }
         var leaf = router.find(row);
         if (leaf.isPartitioned()) {
+            return null;
+        }
+        // A fixed snapshot still shows a partition that is being detached, but must add no
+        // reference to it.
+        if (execution.transaction().isolation() != Isolation.READ_COMMITTED
+                && InheritanceTree.withAncestors(execution.catalog(), leaf).stream()
+                        .takeWhile(table -> table.oid() != parent.table().oid())
+                        .anyMatch(keys.currentTables::isDetaching)) {
             return null;
         }
         keys.lockForLookup(leaf.oid());

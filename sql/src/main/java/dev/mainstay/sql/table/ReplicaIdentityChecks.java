@@ -1,6 +1,7 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.ColumnMap;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Publication.Action;
 import dev.mainstay.sql.catalog.PublicationMember;
@@ -76,7 +77,7 @@ final class ReplicaIdentityChecks {
                         .toList();
         var members =
                 covering.stream()
-                        .map(one -> one.member(catalog, table.oid()))
+                        .map(one -> one.member(catalog, one.publishedAs(catalog, table).oid()))
                         .filter(Objects::nonNull)
                         .toList();
         var identity = ReplicaIdentity.columnsOf(table);
@@ -85,14 +86,17 @@ final class ReplicaIdentityChecks {
         var refusal =
                 "cannot %s table \"%s\""
                         .formatted(isUpdate ? "update" : "delete from", table.name());
-        if (members.stream().anyMatch(member -> !identity.containsAll(filterColumns(member)))) {
+        if (members.stream()
+                .anyMatch(member ->
+                        !identity.containsAll(
+                                own(table, member, filterColumns(member), catalog)))) {
             throw new SqlException(SqlState.INVALID_COLUMN_REFERENCE, refusal)
                     .withDetail(
                             "Column used in the publication WHERE expression is not part of the"
                                     + " replica identity.");
         }
         if (members.stream()
-                .map(PublicationMember::columns)
+                .map(member -> own(table, member, member.columns(), catalog))
                 .anyMatch(list -> !list.isEmpty() && (isFull || !list.containsAll(identity)))) {
             throw new SqlException(SqlState.INVALID_COLUMN_REFERENCE, refusal)
                     .withDetail(
@@ -108,6 +112,13 @@ final class ReplicaIdentityChecks {
                             "To enable %s the table, set REPLICA IDENTITY using ALTER TABLE."
                                     .formatted(isUpdate ? "updating" : "deleting from"));
         }
+    }
+
+    /// Returns the table's numbers for columns of a member, which may be one of its ancestors.
+    private static List<Integer> own(
+            Relation table, PublicationMember member, List<Integer> columns, CatalogView catalog) {
+        return ColumnMap.of(Objects.requireNonNull(catalog.relation(member.object())), table)
+                .inChild(columns);
     }
 
     private static List<Integer> filterColumns(PublicationMember member) {

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.table;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.mainstay.sql.catalog.ColumnMap;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
@@ -88,6 +90,7 @@ final class ResultTable {
         step = root.step;
         columns = ColumnMap.of(root.table, table);
         writer = foreignKeys.childWriter(table, root.step == null);
+        writer.violations.showRowsAs(root.writer.violations, columns);
         if (root.step != null) {
             ReplicaIdentityChecks.check(root.step, table, execution.catalog());
             if (writer.triggers != null) {
@@ -152,12 +155,9 @@ final class ResultTable {
 
     private void checkBound(@Nullable Object[] row) {
         if (!fits(row)) {
-            throw violations().partition(row);
+            throw writer.violations.partition(
+                    isNewer ? requireNonNull(router().rejecting(row)) : table, row);
         }
-    }
-
-    private ConstraintViolations violations() {
-        return new ConstraintViolations(writer.layout(), execution);
     }
 
     private boolean isRoot() {
@@ -180,7 +180,7 @@ final class ResultTable {
     void check(CheckKind kind, @Nullable Object[] row) {
         for (var check : root.viewChecks) {
             if (check.kind == kind && !check.condition.isTrue(ofRoot(row), Evaluator.NO_ROW)) {
-                throw root.violations().checkOption(kind, check.name, ofRoot(row));
+                throw root.writer.violations.checkOption(kind, check.name, ofRoot(row));
             }
         }
     }
@@ -194,7 +194,7 @@ final class ResultTable {
             return false;
         }
         if (!isRoot() && writer.triggers != null && !isNewer && !fits(row)) {
-            throw violations().movedByTrigger(row);
+            throw writer.violations.movedByTrigger(row);
         }
         writer.generate(row);
         check(kind, row);
@@ -248,7 +248,7 @@ final class ResultTable {
                                     + " original tuple.");
         }
         if (isRoot()) {
-            throw violations().partition(now);
+            throw writer.violations.partition(table, now);
         }
         // The large values go with the old row.
         @Nullable Object[] moved = LargeValue.resolve(columns.toParent(now).clone(), _ -> true);

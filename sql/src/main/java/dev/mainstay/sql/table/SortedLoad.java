@@ -27,14 +27,15 @@ public final class SortedLoad {
         var rules = execution.env().engine().tableRules().of(table);
         var writer = tables.writer(table, rules, execution);
         var primary = layout.primary();
+        var router = new PartitionRouter(layout, execution.catalog(), execution);
         long count;
         if (primary == null) {
-            count = encode(rows, writer, transaction::put);
+            count = encode(rows, writer, router, transaction::put);
         } else {
             try (var build =
                     new IndexBuild(
                             layout, new IndexEntryBuilder(primary, rules, execution), execution)) {
-                count = encode(rows, writer, build::addRow);
+                count = encode(rows, writer, router, build::addRow);
                 build.finish((key, value) -> layout.decode(key, value, 0, transaction));
             }
         }
@@ -48,11 +49,18 @@ public final class SortedLoad {
         return count;
     }
 
-    private static long encode(Rows rows, TableWriter writer, BiConsumer<byte[], byte[]> store) {
+    private static long encode(
+            Rows rows,
+            TableWriter writer,
+            PartitionRouter router,
+            BiConsumer<byte[], byte[]> store) {
         long count = 0;
         for (var row = rows.next(); row != null; row = rows.next()) {
             Interrupts.check();
             writer.complete(row);
+            if (!router.fits(row)) {
+                throw writer.violations.partition(writer.layout().table(), row);
+            }
             writer.encodeRewritten(row, store);
             count++;
         }

@@ -29,7 +29,7 @@ final class TableWriter {
 
     private final TableLayout layout;
     private final Transaction transaction;
-    private final ConstraintViolations violations;
+    final ConstraintViolations violations;
     private final LongSupplier rowNumbers;
     private final ForeignKeyChecks foreignKeys;
     private final DeferrableKeys deferrable;

@@ -62,7 +62,12 @@ final class PublicationFunctions {
     private static Iterator<@Nullable Object> tables(CatalogView catalog, String name) {
         var publication = Publication.require(catalog, name);
         return catalog.relations().stream()
-                .filter(table -> publication.covers(catalog, table))
+                .filter(table ->
+                        publication.covers(catalog, table)
+                                && (publication.isViaRoot()
+                                        ? publication.publishedAs(catalog, table).oid()
+                                                == table.oid()
+                                        : !table.isPartitioned()))
                 .sorted(Comparator.comparingInt(Relation::oid))
                 .<@Nullable Object>map(table -> row(catalog, publication, table))
                 .iterator();
