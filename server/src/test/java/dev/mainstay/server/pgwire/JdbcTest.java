@@ -98,6 +98,17 @@ class JdbcTest {
     }
 
     @Test
+    void setting_isReportedAsUndone_whenItsBlockFails() throws SQLException {
+        try (var connection = connect()) {
+            run(connection, "set application_name = before");
+            run(connection, "begin; set application_name = within");
+            assertThatThrownBy(() -> run(connection, "select 1 / 0")).hasMessageContaining("zero");
+            assertThat(connection.unwrap(PGConnection.class).getParameterStatus("application_name"))
+                    .isEqualTo("before");
+        }
+    }
+
+    @Test
     void notice_arrives_whileItsStatementWaits() throws Exception {
         try (var holder = connect();
                 var connection = connect();

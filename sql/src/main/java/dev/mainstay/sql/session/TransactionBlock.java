@@ -482,7 +482,8 @@ final class TransactionBlock {
         state = isBlock ? State.OPEN : state;
     }
 
-    /// Marks the block as failed, and at once releases the locks taken since its last savepoint.
+    /// Marks the block as failed, and at once undoes the locks and settings since its last
+    /// savepoint.
     void fail() {
         state = State.FAILED;
         var current = transaction;
@@ -493,5 +494,6 @@ final class TransactionBlock {
             current.unlockSince(savepoints.getLast().mark());
         }
         advisory.rollbackTo(savepoints.isEmpty() ? 0 : savepoints.getLast().advisory());
+        settings.abort(savepoints.size());
     }
 }

@@ -305,6 +305,15 @@ public final class SessionSettings {
         enter(savepoints.get(depth));
     }
 
+    /// Undoes the changes since the last of a failed block's savepoints, or since its start.
+    public void abort(int savepointCount) {
+        if (savepointCount == 0) {
+            rollback();
+        } else {
+            rollbackTo(savepointCount - 1);
+        }
+    }
+
     /// Passes the client each reported setting that has changed since the last call
     /// (ParameterStatus). The first call passes all of them.
     public void report(BiConsumer<String, String> client) {

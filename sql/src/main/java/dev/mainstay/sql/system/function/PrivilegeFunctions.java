@@ -182,6 +182,9 @@ final class PrivilegeFunctions {
         }
         var rights = new RolePrivileges(call.env().catalog(), role);
         for (var name : ValueLimit.split(String.valueOf(privileges), ",")) {
+            if (kind == AclKind.RELATION && Wanted.isObsolete(name)) {
+                continue;
+            }
             var wanted = Wanted.of(name, kind);
             if (isPublic(call, target)
                     && wanted.privilege == AclPrivilege.SELECT
@@ -205,6 +208,11 @@ final class PrivilegeFunctions {
     private record Wanted(AclPrivilege privilege, boolean withOption) {
 
         private static final String OPTION = " WITH GRANT OPTION";
+
+        /// PostgreSQL still accepts the privilege RULE, which nobody has.
+        static boolean isObsolete(String text) {
+            return text.strip().toUpperCase(Locale.ROOT).replace(OPTION, "").equals("RULE");
+        }
 
         static Wanted of(String text, AclKind kind) {
             var name = text.strip().toUpperCase(Locale.ROOT);
