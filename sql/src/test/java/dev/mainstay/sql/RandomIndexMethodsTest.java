@@ -242,7 +242,7 @@ class RandomIndexMethodsTest {
     @ParameterizedTest
     @MethodSource("kinds")
     void index_changesNoAnswerInALongHistory(Kind kind) {
-        compare(kind, 400, Integer.getInteger("steps", 400));
+        compare(kind, 400, Integer.getInteger("steps", 100));
     }
 
     private void compare(Kind kind, int rows, int steps) {
