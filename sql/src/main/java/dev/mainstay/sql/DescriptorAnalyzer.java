@@ -74,7 +74,7 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
         var condition =
                 new Analyzer(new AnalyzerContext(env.catalog(), Formats.DEFAULT))
                         .readTriggerCondition(sql, table);
-        return slots(simplified(condition), table.columns().size());
+        return slots(simplified(condition), table);
     }
 
     @Override
@@ -117,11 +117,14 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
         };
     }
 
-    private static Expr slots(Expr expression, int whole) {
+    private static Expr slots(Expr expression, Relation table) {
         if (!(expression instanceof Expr.Var column)) {
-            return ExprTree.map(expression, part -> slots(part, whole));
+            return ExprTree.map(expression, part -> slots(part, table));
         }
-        int place = column.attribute() == 0 ? whole : column.attribute() - 1;
+        if (column.attribute() == Expr.Var.TABLE_OID) {
+            return RowRuleReader.row(table, column);
+        }
+        int place = column.attribute() == 0 ? table.columns().size() : column.attribute() - 1;
         return new Expr.Slot(column.entry() - 1, place, column.type(), column.typmod());
     }
 

@@ -129,6 +129,9 @@ final class InheritanceRules {
         if (!table.isPartitioned()) {
             return;
         }
+        if (constraint.contype() == TableElement.ConstrType.EXCLUSION) {
+            throw PartitionKeyDdl.noExclusion();
+        }
         if (constraint.indexname() != null) {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED,

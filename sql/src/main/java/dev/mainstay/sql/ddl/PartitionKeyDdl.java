@@ -72,6 +72,12 @@ final class PartitionKeyDdl {
         table.storage = 0;
     }
 
+    static SqlException noExclusion() {
+        return new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "exclusion constraints are not supported on partitioned tables");
+    }
+
     static SqlException noParameter(String name) {
         return new SqlException(
                 SqlState.INVALID_PARAMETER_VALUE, "unrecognized parameter \"" + name + "\"");
@@ -182,9 +188,7 @@ final class PartitionKeyDdl {
     static void checkParts(Relation table) {
         for (var index : table.indexes()) {
             if (index.isExclusion()) {
-                throw new SqlException(
-                        SqlState.FEATURE_NOT_SUPPORTED,
-                        "exclusion constraints are not supported on partitioned tables");
+                throw noExclusion();
             }
             if (index.isUnique()) {
                 requireNonNull(table.inheritance().key())

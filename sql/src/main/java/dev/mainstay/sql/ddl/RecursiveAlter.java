@@ -268,6 +268,16 @@ final class RecursiveAlter {
 
     private void keepOrphans(Relation child) {
         var draft = new RelationDraft(child);
+        // What ONLY drops stays in the children for good, even if another parent still has it.
+        for (var action : actions) {
+            if (action instanceof AlterTableCmd.DropColumn drop
+                    && root.column(drop.name()) != null) {
+                draft.inheritedOnly.remove(requireNonNull(child.column(drop.name())).number());
+            } else if (action instanceof AlterTableCmd.DropConstraint drop
+                    && isInheritable(drop.name())) {
+                draft.inheritedOnly.remove(requireNonNull(child.constraint(drop.name())).oid());
+            }
+        }
         new InheritedColumns(ddl, draft).keepOrphans();
         if (!draft.inheritedOnly.equals(child.inheritance().inheritedOnly())) {
             ddl.put(draft.build());

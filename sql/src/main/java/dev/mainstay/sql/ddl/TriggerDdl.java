@@ -247,12 +247,17 @@ final class TriggerDdl {
             problem = "INSERT trigger's WHEN condition cannot reference OLD values";
         } else if (column.entry() == NEW && statement.events().contains(TriggerEvent.DELETE)) {
             problem = "DELETE trigger's WHEN condition cannot reference NEW values";
-        } else if (column.attribute() < 0) {
+        } else if (column.attribute() < 0
+                && column.entry() == NEW
+                && statement.timing() == TriggerTiming.BEFORE) {
             problem = "BEFORE trigger's WHEN condition cannot reference NEW system columns";
         }
         if (problem != null) {
             throw new SqlException(SqlState.INVALID_OBJECT_DEFINITION, problem)
                     .at(column.location());
+        }
+        if (column.attribute() < 0 && column.attribute() != Expr.Var.TABLE_OID) {
+            throw SqlException.unsupported("a system column other than tableoid in WHEN");
         }
         if (column.entry() == NEW && statement.timing() == TriggerTiming.BEFORE) {
             checkGenerated(column, table);

@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// this, as in `ExecRelCheck`.
 public final class RowRuleReader {
 
-    private static final int TABLE_OID = -6;
-
     private RowRuleReader() {}
 
     public static Plan.RowRules read(Relation table, PlanContext context) {
@@ -93,7 +91,7 @@ public final class RowRuleReader {
         if (!(expression instanceof Expr.Var column)) {
             return ExprTree.map(expression, child -> row(table, child));
         }
-        if (column.attribute() == TABLE_OID) {
+        if (column.attribute() == Expr.Var.TABLE_OID) {
             return new Expr.Const(column.type(), -1, Integer.toUnsignedLong(table.oid()), 0);
         }
         return column.attribute() == 0

@@ -57,7 +57,9 @@ public sealed interface Expr {
     /// `levelsUp` levels further out. Attribute 0 is the whole row; negative attributes are system
     /// columns (-1 ctid, -2 xmin, -3 cmin, -4 xmax, -5 cmax, -6 tableoid).
     record Var(int entry, int attribute, int type, int typmod, int levelsUp, int location)
-            implements Expr {}
+            implements Expr {
+        public static final int TABLE_OID = -6;
+    }
 
     /// The statement's parameter `$number`; or, with `isExecution`, a value that a plan passes to a
     /// plan below it (PostgreSQL's `PARAM_EXEC`).
