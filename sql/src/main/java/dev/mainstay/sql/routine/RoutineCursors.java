@@ -1,9 +1,6 @@
 package dev.mainstay.sql.routine;
 
-import dev.mainstay.sql.ast.PreparableStmt.DeleteStmt;
-import dev.mainstay.sql.ast.PreparableStmt.InsertStmt;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
-import dev.mainstay.sql.ast.PreparableStmt.UpdateStmt;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.DeclareCursorStmt;
@@ -42,52 +39,37 @@ final class RoutineCursors {
         var known = frame.get(variable) instanceof String given1 ? given1 : null;
         var name = known == null ? "<unnamed portal " + frame.host.nextCursorNumber() + ">" : known;
         var statements = Parser.parse(query);
-        if (statements.size() != 1
-                || !(statements.getFirst().stmt() instanceof SelectStmt select)) {
-            throw notOpened(statements);
+        if (statements.size() != 1) {
+            throw new SqlException(
+                    SqlState.INVALID_CURSOR_DEFINITION, "cannot open multi-query plan as cursor");
         }
         if (frame.host.hasCursor(name)) {
             throw new SqlException(
                     SqlState.DUPLICATE_CURSOR, "cursor \"" + name + "\" already in use");
         }
-        var declare =
-                new DeclareCursorStmt(
-                        name,
-                        false,
-                        Boolean.TRUE.equals(isScroll),
-                        Boolean.FALSE.equals(isScroll),
-                        false,
-                        false,
-                        false,
-                        select);
-        var raw = new RawStmt(declare, 0, query.length());
         var own = new Bindings(bindings.types(), bindings.variables(), bindings.values().clone());
         try {
-            finish(frame.host.run(new EmbeddedSql(query, raw), own, false));
+            if (statements.getFirst().stmt() instanceof SelectStmt select) {
+                var declare =
+                        new DeclareCursorStmt(
+                                name,
+                                false,
+                                Boolean.TRUE.equals(isScroll),
+                                Boolean.FALSE.equals(isScroll),
+                                false,
+                                false,
+                                false,
+                                select);
+                var raw = new RawStmt(declare, 0, query.length());
+                finish(frame.host.run(new EmbeddedSql(query, raw), own, false));
+            } else {
+                frame.host.openCursor(
+                        name, new EmbeddedSql(query, statements.getFirst()), own, isScroll);
+            }
         } catch (SqlException e) {
             throw ErrorContext.ofStatement(e, query);
         }
         frame.set(variable, name);
-    }
-
-    private static SqlException notOpened(List<RawStmt> statements) {
-        var command =
-                statements.size() != 1
-                        ? "multi-query"
-                        : switch (statements.getFirst().stmt()) {
-                            case InsertStmt insert when insert.returningList().isEmpty() ->
-                                    "INSERT";
-                            case UpdateStmt update when update.returningList().isEmpty() ->
-                                    "UPDATE";
-                            case DeleteStmt delete when delete.returningList().isEmpty() ->
-                                    "DELETE";
-                            default -> throw SqlException.unsupported("OPEN for such a query");
-                        };
-        return new SqlException(
-                SqlState.INVALID_CURSOR_DEFINITION,
-                statements.size() == 1
-                        ? "cannot open " + command + " query as cursor"
-                        : "cannot open multi-query plan as cursor");
     }
 
     private static void finish(StatementResult result) {

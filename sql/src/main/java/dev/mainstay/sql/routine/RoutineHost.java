@@ -53,6 +53,10 @@ public interface RoutineHost {
 
     boolean hasCursor(String name);
 
+    /// Opens a cursor for a statement other than SELECT, such as EXECUTE or INSERT … RETURNING.
+    void openCursor(
+            String name, EmbeddedSql command, Bindings bindings, @Nullable Boolean isScroll);
+
     /// Returns an unused number for the name of an unnamed cursor.
     long nextCursorNumber();
 

@@ -61,12 +61,7 @@ final class SessionRoutineHost implements RoutineHost {
         var ready = ready(command, bindings);
         var compiled = ready.compiled.with(bindings.variables());
         var plan = compiled.prepared();
-        if (plan != null && context.isViewFixed() && !plan.isReadOnly()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    CommandTag.of(command.statement().stmt())
-                            + " is not allowed in a non-volatile function");
-        }
+        checkMayWrite(compiled);
         // Rows that are read later must not see later changes of the variables.
         @Nullable Object[] values = isLasting ? bindings.values().clone() : bindings.values();
         var running = dispatcher.start(compiled, values);
@@ -191,5 +186,41 @@ final class SessionRoutineHost implements RoutineHost {
             context.block.chain(modes, false);
         }
         context.beginStatement(true);
+    }
+
+    @Override
+    public void openCursor(
+            String name, EmbeddedSql command, Bindings bindings, @Nullable Boolean isScroll) {
+        var compiled = ready(command, bindings).compiled.with(bindings.variables());
+        if (compiled.columns() == null) {
+            throw new SqlException(
+                    SqlState.INVALID_CURSOR_DEFINITION,
+                    "cannot open "
+                            + CommandTag.of(command.statement().stmt())
+                            + " query as cursor");
+        }
+        checkMayWrite(compiled);
+        var options = new Portal.Options(false, false, isScroll);
+        var portal =
+                new Portal(
+                        name,
+                        compiled,
+                        bindings.values(),
+                        RunningStatement.TEXT,
+                        options,
+                        context.portals.newNumber());
+        context.portals.add(portal);
+        portal.start(dispatcher.start(compiled, bindings.values()));
+        context.suspend(portal);
+    }
+
+    private void checkMayWrite(CompiledStatement compiled) {
+        var plan = compiled.prepared();
+        if (plan != null && context.isViewFixed() && !plan.isReadOnly()) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    CommandTag.of(compiled.source().statement())
+                            + " is not allowed in a non-volatile function");
+        }
     }
 }
