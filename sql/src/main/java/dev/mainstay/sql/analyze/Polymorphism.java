@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.analyze.CoercionPath.Context;
+import dev.mainstay.sql.catalog.RangeTypes;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Oids;
@@ -127,7 +128,7 @@ final class Polymorphism {
                     return false;
                 }
                 commonRange = base;
-                found = RangeTypes.elementOf(base);
+                found = RangeTypes.elementOf(base, analysis.catalog);
             }
             case Oids.ANYCOMPATIBLEMULTIRANGE -> {
                 int base = types.base(actual);
@@ -135,7 +136,9 @@ final class Polymorphism {
                     return false;
                 }
                 commonMultirange = base;
-                found = RangeTypes.elementOf(RangeTypes.rangeOf(base));
+                found =
+                        RangeTypes.elementOf(
+                                RangeTypes.rangeOf(base, analysis.catalog), analysis.catalog);
             }
             default -> {
                 return true;
@@ -157,13 +160,13 @@ final class Polymorphism {
             return false;
         }
         if (multirange != 0) {
-            int inner = RangeTypes.rangeOf(multirange);
+            int inner = RangeTypes.rangeOf(multirange, analysis.catalog);
             if (inner == 0 || (range != 0 && range != inner)) {
                 return false;
             }
             range = inner;
         }
-        if (range != 0 && !isElement(RangeTypes.elementOf(range))) {
+        if (range != 0 && !isElement(RangeTypes.elementOf(range, analysis.catalog))) {
             return false;
         }
         if (hasNonArray && element != 0 && types.isArrayOrItsDomain(element)) {
@@ -193,8 +196,11 @@ final class Polymorphism {
                 return false;
             }
         }
-        int inner = commonRange != 0 ? commonRange : RangeTypes.rangeOf(commonMultirange);
-        if (inner != 0 && RangeTypes.elementOf(inner) != common) {
+        int inner =
+                commonRange != 0
+                        ? commonRange
+                        : RangeTypes.rangeOf(commonMultirange, analysis.catalog);
+        if (inner != 0 && RangeTypes.elementOf(inner, analysis.catalog) != common) {
             return false;
         }
         commonRange = inner;
@@ -209,7 +215,9 @@ final class Polymorphism {
             case Oids.ANYMULTIRANGE ->
                     multirange != 0
                             ? multirange
-                            : known(RangeTypes.multirangeOf(range), " anymultirange");
+                            : known(
+                                    RangeTypes.multirangeOf(range, analysis.catalog),
+                                    " anymultirange");
             case Oids.ANYCOMPATIBLE, Oids.ANYCOMPATIBLENONARRAY -> commonOrText();
             case Oids.ANYCOMPATIBLEARRAY -> {
                 // Keep the argument's own array type if its elements already have the common type.
@@ -221,7 +229,9 @@ final class Polymorphism {
             }
             case Oids.ANYCOMPATIBLERANGE -> known(commonRange, " anycompatiblerange");
             case Oids.ANYCOMPATIBLEMULTIRANGE ->
-                    known(RangeTypes.multirangeOf(commonRange), " anycompatiblemultirange");
+                    known(
+                            RangeTypes.multirangeOf(commonRange, analysis.catalog),
+                            " anycompatiblemultirange");
             default -> declared;
         };
     }

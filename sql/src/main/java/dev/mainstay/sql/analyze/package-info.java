@@ -37,8 +37,8 @@
 /// [VariableReferences], [VariableResolver], [QualifiedName], [UnknownNameErrors], [RegTypeNames],
 /// [ObjectNameReader], [TextSearchLookup], [Collations].
 ///
-/// **Types and casts:** [TypeResolver], [TypeModifiers], [TypeCatalog], [RangeTypes], [CommonType],
-/// [Coercions], [CoercionPath], [CoercionMode], [RowCoercion].
+/// **Types and casts:** [TypeResolver], [TypeModifiers], [TypeCatalog], [CommonType], [Coercions],
+/// [CoercionPath], [CoercionMode], [RowCoercion].
 ///
 /// **Collations:** [CollationUse], [QueryCollations], [ExpressionCollations], [DerivedCollation].
 @NullMarked

@@ -285,6 +285,7 @@ public final class CatalogCodec {
                 .number(type.namespace())
                 .text(type.name())
                 .letter(type.kind().letter())
+                .uses(Feature.RANGE_TYPES, type.kind() == TypeKind.RANGE)
                 .number(type.owner())
                 .number(type.array())
                 .list(type.labels(), CatalogCodec::label)

@@ -59,6 +59,12 @@ public record Routine(
         }
     }
 
+    /// Returns whether CREATE TYPE made it to construct a range or multirange. Its source then
+    /// names a built-in function.
+    public boolean isRangeConstructor() {
+        return aggregate == null && language.equals("internal");
+    }
+
     /// Returns the types of the input parameters, which distinguish overloads.
     public List<Integer> inputTypes() {
         var types = new ArrayList<Integer>(parameters.size());

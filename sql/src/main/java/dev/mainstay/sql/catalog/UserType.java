@@ -7,14 +7,15 @@ import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An enum type or a domain. Composite types are [Relation]s.
+/// An enum type, a domain, a range or a multirange type. Composite types are [Relation]s.
 ///
 /// @param array the oid of its array type
 /// @param labels an enum's labels, in their order
-/// @param base a domain's base type, to which the following fields belong; 0 for an enum
+/// @param base a domain's base type, to which the following fields belong; 0 for an enum. A range
+///   has its subtype here, and a multirange its range type
 /// @param defaultText SQL
 /// @param references the objects that a domain's default (dependent 0) and checks name; empty if an
-///   older build has stored the domain
+///   older build has stored the domain. A range has only its `subtype_diff` function here
 public record UserType(
         int oid,
         int namespace,

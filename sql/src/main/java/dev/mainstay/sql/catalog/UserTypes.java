@@ -7,8 +7,10 @@ import dev.mainstay.sql.type.ArrayCodec;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.DomainCodec;
 import dev.mainstay.sql.type.EnumCodec;
+import dev.mainstay.sql.type.MultirangeCodec;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.RangeCodec;
 import dev.mainstay.sql.type.RecordCodec;
 import dev.mainstay.sql.type.Types;
 import java.util.ArrayList;
@@ -211,7 +213,8 @@ final class UserTypes {
             case UserType type when source.isArray -> array(oid, source, type.oid());
             case Relation relation when source.isArray -> array(oid, source, relation.rowType());
             case UserType type when type.kind() == TypeKind.ENUM -> enumeration(type);
-            case UserType type -> domain(type);
+            case UserType type when type.kind() == TypeKind.DOMAIN -> domain(type);
+            case UserType type -> range(type);
             case Relation relation -> composite(relation);
             case Extension _ -> Types.get(oid).renamed(source.name.namespace(), source.name.name());
             default -> throw new IllegalStateException("no type: " + source.object);
@@ -248,6 +251,15 @@ final class UserTypes {
         return userType(type, base.length(), base.category(), base.delimiter(), codec);
     }
 
+    private PgType range(UserType type) {
+        var base = get(type.base());
+        var codec =
+                type.kind() == TypeKind.RANGE
+                        ? new RangeCodec(base, false)
+                        : new MultirangeCodec(base, (RangeCodec) base.codec());
+        return userType(type, -1, TypeCategory.RANGE, ',', codec);
+    }
+
     private static PgType userType(
             UserType type, int length, TypeCategory category, char delimiter, Codec codec) {
         return new PgType(
@@ -262,7 +274,7 @@ final class UserTypes {
                 0,
                 type.array(),
                 0,
-                type.base(),
+                type.kind() == TypeKind.DOMAIN ? type.base() : 0,
                 type.baseTypmod(),
                 type.isNotNull(),
                 codec);

@@ -14,8 +14,8 @@
 /// - Roles and privileges: [Grants], [DefaultGrants], [RoleMembership], [RoleSettings],
 ///   [Privileges], [StoredRoles].
 /// - Snapshots: [CatalogStore], [CatalogCache], [SessionCatalog], [CatalogSnapshot],
-///   [CatalogContents], [UserTypes], [NewestCatalog], [CatalogHistory], [CatalogChangedException],
-///   [CatalogChange], [PersistentMap], [MentionedOids].
+///   [CatalogContents], [UserTypes], [RangeTypes], [NewestCatalog], [CatalogHistory],
+///   [CatalogChangedException], [CatalogChange], [PersistentMap], [MentionedOids].
 /// - The past: [PastCatalog], [PastTable].
 /// - Disk format: [CatalogKeys], [NameKeys], [CatalogCodec], [RelationCodec], [RoutineCodec],
 ///   [CatalogFieldWriter], [CatalogFieldReader], [KeyVersions].

@@ -79,7 +79,7 @@ final class CreateRoutine {
         var routine = draft.build();
         // Stored before its body is checked, since it may call itself.
         ddl.put(routine);
-        if (draft.aggregate == null
+        if (!draft.language.equals("internal")
                 && !"off".equals(ddl.context.env().setting("check_function_bodies"))) {
             RoutineExecutor.check(routine, ddl.view(), ddl.context.env().formats());
         }

@@ -62,8 +62,7 @@ final class DdlDispatcher {
             case ObjectStmt.CreateExtensionStmt extension ->
                     new ExtensionDdl(ddl).create(extension);
             case ObjectStmt.AlterDatabaseSetStmt alter -> new DatabaseDdl(ddl).set(alter);
-            case ObjectStmt.CreateRangeStmt _ ->
-                    throw SqlException.unsupported("CREATE TYPE … AS RANGE");
+            case ObjectStmt.CreateRangeStmt range -> new CreateRangeType(ddl, range).run();
             case ObjectStmt.CreateFunctionStmt create -> new CreateRoutine(ddl).run(create);
             case ObjectStmt.CreatePolicyStmt create -> new PolicyDdl(ddl).create(create);
             case ObjectStmt.AlterPolicyStmt alter -> new PolicyDdl(ddl).alter(alter);

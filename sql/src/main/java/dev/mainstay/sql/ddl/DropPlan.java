@@ -162,7 +162,7 @@ final class DropPlan {
         var dependent = edge.dependent();
         var owner = owner(dependent);
         if (owner != null && !owner.equals(edge) && !isBeingDropped(owner.on())) {
-            visit(owner.on(), new Edge(owner.on(), by, edge.type()));
+            follow(new Edge(owner.on(), by, edge.type()), by);
         } else {
             visit(dependent, new Edge(dependent, by, edge.type()));
         }

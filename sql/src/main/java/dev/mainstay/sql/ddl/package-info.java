@@ -23,8 +23,8 @@
 ///   [DefinitionOptions].
 /// - Routines and triggers: [CreateRoutine], [AlterRoutine], [RoutineNames], [RoutineOptions],
 ///   [RoutineSignatures], [StandardBody], [TriggerDdl], [PolicyDdl], [TransitionTables].
-/// - Other objects: [ViewDdl], [SequenceDdl], [SequenceOptions], [TypeDdl], [DomainDdl],
-///   [DomainValidation], [SchemaDdl], [ExtensionDdl], [CommentDdl], [AlterSystem],
+/// - Other objects: [ViewDdl], [SequenceDdl], [SequenceOptions], [TypeDdl], [CreateRangeType],
+///   [DomainDdl], [DomainValidation], [SchemaDdl], [ExtensionDdl], [CommentDdl], [AlterSystem],
 ///   [CatalogUpdateDdl], [StoredSettings], [CatalogUpdate].
 /// - Subscriptions: [SubscriptionDdl], [SubscriptionOptions], [SubscriptionDraft].
 /// - Text search: [TextSearchDdl].

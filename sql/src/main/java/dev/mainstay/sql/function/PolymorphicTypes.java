@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.RangeTypes;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.MultirangeCodec;
@@ -82,7 +83,8 @@ public final class PolymorphicTypes {
         return switch (family.indexOf(wanted)) {
             case ARRAY -> arrayOf(element);
             case RANGE -> Objects.requireNonNull(range).oid();
-            case MULTIRANGE -> multirangeOf(Objects.requireNonNull(range).oid(), catalog);
+            case MULTIRANGE ->
+                    RangeTypes.multirangeOf(Objects.requireNonNull(range).oid(), catalog);
             default -> element.oid();
         };
     }
@@ -94,15 +96,5 @@ public final class PolymorphicTypes {
                     "could not find array type for data type " + TypeNames.format(element));
         }
         return element.array();
-    }
-
-    private static int multirangeOf(int range, CatalogView catalog) {
-        return catalog.types().stream()
-                .filter(type ->
-                        type.codec() instanceof MultirangeCodec codec
-                                && codec.range().oid() == range)
-                .findAny()
-                .orElseThrow()
-                .oid();
     }
 }

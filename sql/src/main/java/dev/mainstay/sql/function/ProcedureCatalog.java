@@ -107,6 +107,6 @@ public final class ProcedureCatalog {
                 hasNames ? parameters.stream().map(Parameter::name).toList() : List.of(),
                 List.copyOf(defaults),
                 routine.returnType(),
-                RoutineCalls.SOURCE);
+                routine.isRangeConstructor() ? routine.source() : RoutineCalls.SOURCE);
     }
 }

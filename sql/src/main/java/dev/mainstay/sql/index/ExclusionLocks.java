@@ -171,6 +171,7 @@ public final class ExclusionLocks {
         for (var column : narrowing) {
             var ranges = RangeTokenizer.ranges(Objects.requireNonNull(values[column.position]));
             if (!(ranges.size() == 1
+                    && !ranges.getFirst().upper().isInclusive()
                     && ranges.getFirst().lower().value() instanceof Number lower
                     && ranges.getFirst().upper().value() instanceof Number upper
                     && lower.longValue() + 1 == upper.longValue())) {
@@ -264,8 +265,8 @@ public final class ExclusionLocks {
         }
         return switch (type.oid()) {
             case Oids.INT4, Oids.DATE -> edge((Integer) value, bound);
-            // The range is in its canonical form, `[a,b)`.
-            case Oids.INT8 -> (Long) value - (bound.isLower() ? 0 : 1);
+            // Only a user's range type has other forms than the canonical `[a,b)`.
+            case Oids.INT8 -> (Long) value - (bound.isLower() || bound.isInclusive() ? 0 : 1);
             case Oids.TIMESTAMP, Oids.TIMESTAMPTZ -> {
                 // Each minute is a cell, so that the usual bookings need few locks.
                 long micros = Math.clamp((Long) value, -NUMBER_MAX, NUMBER_MAX);

@@ -10,6 +10,7 @@ import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.PublicationMember;
+import dev.mainstay.sql.catalog.RangeTypes;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Constraint;
@@ -102,8 +103,7 @@ public final class ObjectDependencies {
                         operator.right(),
                         operator.result());
             }
-            case UserCast cast ->
-                    onSignature(cast.address(), cast.function(), cast.source(), cast.target());
+            case UserCast cast -> add(cast);
 
             case Collation collation -> inNamespace(collation.address(), collation.namespace());
             case TextSearchObject search -> add(search);
@@ -204,9 +204,23 @@ public final class ObjectDependencies {
         }
     }
 
+    private void add(UserCast cast) {
+        if (RangeTypes.rangeOf(cast.target(), catalog) != cast.source()) {
+            onSignature(cast.address(), cast.function(), cast.source(), cast.target());
+            return;
+        }
+        for (var whole :
+                List.of(procedure(cast.function()), type(cast.source()), type(cast.target()))) {
+            add(cast.address(), whole, DependencyType.INTERNAL);
+        }
+    }
+
     private void add(Routine routine) {
         var self = procedure(routine.oid());
         inNamespace(self, routine.namespace());
+        if (routine.isRangeConstructor()) {
+            add(self, type(routine.returnType()), DependencyType.INTERNAL);
+        }
         for (var reference : routine.references()) {
             add(
                     self,
@@ -227,6 +241,10 @@ public final class ObjectDependencies {
             onType(self, type.base());
             onCollation(self, type.collation());
             onCollation(type(type.array()), type.collation());
+        } else if (type.kind() == TypeKind.RANGE) {
+            onCollation(self, type.collation());
+        } else if (type.kind() == TypeKind.MULTIRANGE) {
+            add(self, type(type.base()), DependencyType.INTERNAL);
         }
         for (var check : type.checks()) {
             add(
@@ -235,6 +253,10 @@ public final class ObjectDependencies {
                     DependencyType.AUTO);
         }
         for (var reference : type.references()) {
+            if (type.kind() == TypeKind.RANGE) {
+                onSignature(self, reference.object());
+                continue;
+            }
             int check = reference.dependent();
             add(
                     check == 0

@@ -46,7 +46,7 @@ final class RoutineRows {
                         .oid(routine.namespace())
                         .oid(routine.owner())
                         .oid(
-                                routine.aggregate() != null
+                                routine.language().equals("internal")
                                         ? INTERNAL
                                         : routine.language().equals("sql") ? SQL : PLPGSQL)
                         .real(routine.cost().isEmpty() ? COST : Float.parseFloat(routine.cost()))

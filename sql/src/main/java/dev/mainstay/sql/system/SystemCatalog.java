@@ -134,7 +134,7 @@ public final class SystemCatalog implements SystemTables {
                 "pg_operator",
                 Map.of("oprowner", owner, "oprnamespace", (long) BuiltInObjects.PG_CATALOG));
         seed(tables, "pg_opfamily", Map.of("opfowner", owner));
-        seed(tables, "pg_range", Map.of());
+        tables.put("pg_range", TypeTables::ranges);
     }
 
     private static void addCached(

@@ -6,6 +6,7 @@ import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.PgType;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A type's storage properties as PostgreSQL's `pg_type` reports them. Clients read them; the
@@ -52,14 +53,18 @@ public record TypeStorage(int length, boolean isByValue, char align, char storag
             char align = element.align == 'd' ? 'd' : 'i';
             return new TypeStorage(-1, false, align, 'x', element.collation);
         }
-        UserType domain = catalog.userType(type.oid());
+        UserType own = catalog.userType(type.oid());
         return switch (type.kind()) {
             case ENUM -> ENUM;
             case DOMAIN -> {
                 var base = of(type.base(), catalog);
-                int collation = domain == null ? base.collation : domain.collation();
+                int collation = own == null ? base.collation : own.collation();
                 yield new TypeStorage(
                         base.length, base.isByValue, base.align, base.storage, collation);
+            }
+            case RANGE, MULTIRANGE -> {
+                char align = of(Objects.requireNonNull(own).base(), catalog).align;
+                yield new TypeStorage(-1, false, align == 'd' ? 'd' : 'i', 'x', 0);
             }
             default -> COMPOSITE;
         };

@@ -3,16 +3,20 @@ package dev.mainstay.sql.system;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.catalog.RangeTypes;
 import dev.mainstay.sql.catalog.StoredSql;
 import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.index.OperatorClass;
+import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.Map;
 import java.util.Objects;
 
-/// `pg_type` and `pg_enum`: the built-in types from their seed, then user-defined types and the row
-/// types of tables.
+/// `pg_type`, `pg_enum` and `pg_range`: the built-in types from their seed, then user-defined types
+/// and the row types of tables.
 final class TypeTables {
 
     private static final SeedRows BUILT_IN =
@@ -34,6 +38,8 @@ final class TypeTables {
                             -1,
                             "typndims",
                             0));
+
+    private static final SeedRows BUILT_IN_RANGES = new SeedRows("pg_range", "pg_range", Map.of());
 
     private static final int OID = 1;
     private static final int NAME = 2;
@@ -80,7 +86,9 @@ final class TypeTables {
                         .oid(type.element())
                         .oid(type.array());
         functions(cells, catalog, type);
-        cells.value(isArray ? SeedRows.procedure("array_typanalyze") : 0L)
+        boolean hasOwnAnalysis =
+                isArray || type.kind() == TypeKind.RANGE || type.kind() == TypeKind.MULTIRANGE;
+        cells.value(hasOwnAnalysis ? SeedRows.procedure(prefix(type) + "_typanalyze") : 0L)
                 .letter(storage.align())
                 .letter(storage.storage())
                 .flag(type.isNotNull())
@@ -129,7 +137,12 @@ final class TypeTables {
     }
 
     private static String prefix(PgType type) {
-        return type.isArray() ? "array" : type.kind() == TypeKind.ENUM ? "enum" : "record";
+        return switch (type.kind()) {
+            case ENUM -> "enum";
+            case RANGE -> "range";
+            case MULTIRANGE -> "multirange";
+            case BASE, COMPOSITE, DOMAIN, PSEUDO -> type.isArray() ? "array" : "record";
+        };
     }
 
     private static Long output(int oid, String column, PgType type) {
@@ -138,6 +151,30 @@ final class TypeTables {
                 seed == null
                         ? prefix(type) + (column.equals("typsend") ? "_send" : "_out")
                         : seed.text(column));
+    }
+
+    static void ranges(SystemScan request) {
+        BUILT_IN_RANGES.read(request);
+        var catalog = request.catalog();
+        for (var object : catalog.objects(CatalogPrefix.TYPE)) {
+            if (object instanceof UserType type
+                    && type.kind() == TypeKind.RANGE
+                    && request.wants(OID, type.oid())) {
+                var order = OperatorClass.findDefault(IndexMethod.BTREE, type.base(), catalog);
+                request.add(
+                        new SystemRowBuilder(7)
+                                .oid(type.oid())
+                                .oid(type.base())
+                                .oid(RangeTypes.multirangeOf(type.oid(), catalog))
+                                .oid(type.collation())
+                                .oid(Objects.requireNonNull(order).oid())
+                                .oid(0)
+                                .oid(
+                                        type.references().isEmpty()
+                                                ? 0
+                                                : type.references().getFirst().object()));
+            }
+        }
     }
 
     static void labels(SystemScan request) {

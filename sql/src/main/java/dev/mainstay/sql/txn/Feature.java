@@ -87,6 +87,9 @@ public enum Feature {
 
     /// Disabled foreign keys, CLUSTER ON, and new columns of a row type that tables store.
     TABLE_FLAGS(3, "this form of ALTER"),
+
+    /// Range and multirange types that a user defines, and their constructors.
+    RANGE_TYPES(3, "a user-defined range type"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

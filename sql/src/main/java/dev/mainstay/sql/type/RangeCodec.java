@@ -10,7 +10,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /// The codec for ranges of one element type.
-public record RangeCodec(PgType element) implements Codec {
+///
+/// @param isDiscrete whether ranges get the canonical form `[1,5)`
+public record RangeCodec(PgType element, boolean isDiscrete) implements Codec {
 
     private static final int EMPTY = 1;
     private static final int LOWER_INCLUSIVE = 2;
@@ -19,7 +21,7 @@ public record RangeCodec(PgType element) implements Codec {
     private static final int UPPER_INFINITE = 16;
 
     public RangeOrder order() {
-        return new RangeOrder(element);
+        return new RangeOrder(element, isDiscrete);
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Compares and combines the bounds and ranges of one element type.
-public record RangeOrder(PgType element) {
+public record RangeOrder(PgType element, boolean isDiscrete) {
 
     /// Compares two bounds. An exclusive lower bound lies just after its value, and an exclusive
     /// upper bound just before it.
@@ -64,11 +64,6 @@ public record RangeOrder(PgType element) {
 
     private static Bound open(Bound bound) {
         return bound.isInfinite() ? new Bound(null, false, bound.isLower()) : bound;
-    }
-
-    private boolean isDiscrete() {
-        int oid = element.oid();
-        return oid == Oids.INT4 || oid == Oids.INT8 || oid == Oids.DATE;
     }
 
     /// The infinities of dates have no next day.

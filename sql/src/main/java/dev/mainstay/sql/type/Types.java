@@ -86,7 +86,12 @@ public final class Types {
             var input = row.text("typinput");
             return switch (input) {
                 case "array_in" -> new ArrayCodec(type(row.oid("typelem")));
-                case "range_in" -> new RangeCodec(type(range("rngtypid", oid).oid("rngsubtype")));
+                case "range_in" ->
+                        new RangeCodec(
+                                type(range("rngtypid", oid).oid("rngsubtype")),
+                                oid == Oids.INT4RANGE
+                                        || oid == Oids.INT8RANGE
+                                        || oid == Oids.DATERANGE);
                 case "multirange_in" -> {
                     var range = type(range("rngmultitypid", oid).oid("rngtypid"));
                     yield new MultirangeCodec(range, (RangeCodec) range.codec());
