@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import java.util.Set;
 import dev.mainstay.sql.analyze.SupportFunctions;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.DefElem;
@@ -36,7 +37,11 @@ final class CreateRangeType {
             "subtype subtype_opclass collation canonical subtype_diff multirange_type_name";
     private static final String MULTIRANGE_SUFFIX = "_multirange";
 
-    private final DdlStatement ddl;
+    /// The types that bounds can have. `RangeEquality` knows their values, and no DDL changes their
+    /// stored form.
+private static final Set<Integer> SUBTYPES = Set.of(Oids.INT2,Oids.INT4,Oids.INT8,Oids.FLOAT4,Oids.FLOAT8,Oids.NUMERIC,Oids.MONEY,Oids.TEXT,Oids.VARCHAR,Oids.DATE,Oids.TIME,Oids.TIMETZ,Oids.TIMESTAMP,Oids.TIMESTAMPTZ,Oids.INTERVAL,Oids.INET,Oids.UUID);
+
+private final DdlStatement ddl;
     private final String name;
     private final int namespace;
     private final DefinitionOptions options;
@@ -94,8 +99,6 @@ final class CreateRangeType {
                         CastMethod.FUNCTION));
     }
 
-    /// Returns the type of the bounds. It must be a built-in scalar type, because the stored form
-    /// of a range would not follow a change to a user's type.
     private int subtype() {
         int oid = TypeResolver.resolve(options.type("subtype"), ddl.view()).type();
         PgType type = Objects.requireNonNull(ddl.view().type(oid));
@@ -116,9 +119,7 @@ final class CreateRangeType {
         if (chosen != 0 && chosen != usual) {
             throw SqlException.unsupported("a range with another operator class than the default");
         }
-        if (type.kind() != TypeKind.BASE
-                || type.isArray()
-                || Integer.compareUnsigned(oid, Oids.FIRST_USER_OID) >= 0) {
+        if (!SUBTYPES.contains(oid)) {
             throw SqlException.unsupported("a range of type " + TypeNames.format(type));
         }
         return oid;

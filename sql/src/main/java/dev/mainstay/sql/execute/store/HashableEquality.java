@@ -70,7 +70,8 @@ public interface HashableEquality {
         return switch (type) {
             case Oids.ANYARRAY, Oids.RECORD, Oids.ANYENUM -> STRUCTURE;
             case Oids.FLOAT4, Oids.FLOAT8 -> FLOAT;
-            case Oids.TID -> new TidEquality();
+            case Oids.ANYRANGE, Oids.ANYMULTIRANGE -> new RangeEquality();
+case Oids.TID -> new TidEquality();
             default -> new OfType(Types.get(type));
         };
     }
@@ -97,8 +98,7 @@ public interface HashableEquality {
                     Oids.OID,
                     Oids.XID,
                     Oids.CID,
-                    Oids.ANYRANGE,
-                    Oids.ANYMULTIRANGE,
+                    
                     Oids.VARCHAR,
                     Oids.DATE,
                     Oids.TIME,

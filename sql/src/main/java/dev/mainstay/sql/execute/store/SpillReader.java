@@ -1,5 +1,7 @@
 package dev.mainstay.sql.execute.store;
 
+import dev.mainstay.sql.type.PgMultirange;
+import dev.mainstay.sql.type.PgRange;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.PgArray;
@@ -59,14 +61,20 @@ final class SpillReader {
                     new RowId(Bytes.wrap(array()), (long) Objects.requireNonNull(value()));
             case SpillTag.ARRAY -> pgArray();
             case SpillTag.ROW -> pgRecord();
-            case SpillTag.CODED ->
+            case SpillTag.RANGE -> new PgRange(bound(true), bound(false));
+case SpillTag.MULTIRANGE -> new PgMultirange(Arrays.stream(row()).map(PgRange.class::cast).toList());
+case SpillTag.CODED ->
                     ((PgType) interned.object((int) number())).codec().decode(array(), -1);
             case SpillTag.INTERNED -> interned.object((int) number());
             default -> throw new AssertionError("no such tag: " + tag);
         };
     }
 
-    private String text() {
+    private PgRange.Bound bound(boolean isLower) {
+return new PgRange.Bound(value(), Boolean.TRUE.equals(value()), isLower);
+}
+
+private String text() {
         int length = (int) number();
         var text = new String(bytes, at, length, StandardCharsets.UTF_8);
         at += length;

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.execute.store;
 
+import dev.mainstay.sql.type.PgMultirange;
+import dev.mainstay.sql.type.PgRange;
 import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Interval;
@@ -92,11 +94,25 @@ final class SpillWriter {
                 signed(row.typeOid());
                 row(row.fields());
             }
-            default -> other(value);
+            case PgRange(var lower, var upper) -> {
+one(SpillTag.RANGE);
+bound(lower);
+bound(upper);
+}
+case PgMultirange(var ranges) -> {
+one(SpillTag.MULTIRANGE);
+row(ranges.toArray());
+}
+default -> other(value);
         }
     }
 
-    private void other(Object value) {
+    private void bound(PgRange.Bound bound) {
+value(bound.value());
+value(bound.isInclusive());
+}
+
+private void other(Object value) {
         var type = InternedObjects.typeOf(value);
         if (type == null) {
             one(SpillTag.INTERNED);
