@@ -98,8 +98,13 @@ final class CatalogFieldWriter {
 
     /// Writes a map in key order, so that equal maps have equal bytes.
     CatalogFieldWriter texts(Map<String, String> values) {
+        return orderedTexts(new TreeMap<>(values));
+    }
+
+    /// Writes a map in its own order, which the reader keeps.
+    CatalogFieldWriter orderedTexts(Map<String, String> values) {
         bytes.varint(values.size());
-        new TreeMap<>(values).forEach((key, value) -> text(key).text(value));
+        values.forEach((key, value) -> text(key).text(value));
         return this;
     }
 

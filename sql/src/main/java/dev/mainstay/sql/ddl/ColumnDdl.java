@@ -42,8 +42,7 @@ final class ColumnDdl {
     private final DdlStatement ddl;
     private final GeneratedNames naming;
 
-    /// The sequences that new columns own. They are stored after the table, since they name its
-    /// columns.
+    /// The sequences that new columns own. The caller stores them.
     final List<Relation> sequences = new ArrayList<>();
 
     ColumnDdl(DdlStatement ddl, GeneratedNames naming) {

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl;
 
-import java.util.Set;
 import dev.mainstay.sql.analyze.SupportFunctions;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.DefElem;
@@ -28,6 +27,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /// CREATE TYPE … AS RANGE: the range type, its multirange type, their constructors, and the cast
 /// between the two types. PostgreSQL: `DefineRange`.
@@ -39,9 +39,27 @@ final class CreateRangeType {
 
     /// The types that bounds can have. `RangeEquality` knows their values, and no DDL changes their
     /// stored form.
-private static final Set<Integer> SUBTYPES = Set.of(Oids.INT2,Oids.INT4,Oids.INT8,Oids.FLOAT4,Oids.FLOAT8,Oids.NUMERIC,Oids.MONEY,Oids.TEXT,Oids.VARCHAR,Oids.DATE,Oids.TIME,Oids.TIMETZ,Oids.TIMESTAMP,Oids.TIMESTAMPTZ,Oids.INTERVAL,Oids.INET,Oids.UUID);
+    private static final Set<Integer> SUBTYPES =
+            Set.of(
+                    Oids.INT2,
+                    Oids.INT4,
+                    Oids.INT8,
+                    Oids.FLOAT4,
+                    Oids.FLOAT8,
+                    Oids.NUMERIC,
+                    Oids.MONEY,
+                    Oids.TEXT,
+                    Oids.VARCHAR,
+                    Oids.DATE,
+                    Oids.TIME,
+                    Oids.TIMETZ,
+                    Oids.TIMESTAMP,
+                    Oids.TIMESTAMPTZ,
+                    Oids.INTERVAL,
+                    Oids.INET,
+                    Oids.UUID);
 
-private final DdlStatement ddl;
+    private final DdlStatement ddl;
     private final String name;
     private final int namespace;
     private final DefinitionOptions options;

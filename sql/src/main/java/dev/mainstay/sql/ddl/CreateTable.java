@@ -63,6 +63,8 @@ final class CreateTable {
                 }
             }
         }
+        // A default or check may name the sequence of another column.
+        columns.sequences.forEach(ddl::put);
         child.addRules();
         for (var element : statement.tableElts()) {
             if (element instanceof ColumnDef column) {
@@ -80,7 +82,6 @@ final class CreateTable {
         references.forEach(reference ->
                 new ForeignKeyDdl(ddl, naming).add(draft, reference.constraint, reference.columns));
         ddl.put(draft.build());
-        columns.sequences.forEach(ddl::put);
         likes.forEach(like -> like.addComments(draft));
         child.finish();
     }

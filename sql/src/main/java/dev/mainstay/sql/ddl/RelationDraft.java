@@ -15,6 +15,7 @@ import dev.mainstay.sql.catalog.RowSecurity;
 import dev.mainstay.sql.catalog.TableFlags;
 import dev.mainstay.sql.kind.RelationKind;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -124,7 +125,7 @@ final class RelationDraft {
                 session,
                 isUnlogged,
                 isPopulated,
-                Map.copyOf(options),
+                Collections.unmodifiableMap(new LinkedHashMap<>(options)),
                 version + 1,
                 List.copyOf(references),
                 List.copyOf(triggers),

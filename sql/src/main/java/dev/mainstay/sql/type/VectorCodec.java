@@ -1,5 +1,7 @@
 package dev.mainstay.sql.type;
 
+import java.util.Arrays;
+import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /// int2vector and oidvector: arrays that count from 0 and look like `1 2 3`.
@@ -50,15 +52,19 @@ final class VectorCodec implements Codec {
         return array().encode(value);
     }
 
-    /// An oidvector sorts by its length first, an int2vector as arrays do.
+    /// An int2vector sorts as arrays do. An oidvector sorts by its length first, and its lower
+    /// bound does not count: `ARRAY[…]::oidvector` begins at 1.
     @Override
     public int compare(Object a, Object b) {
-        int order =
-                elementOid == Oids.OID
-                        ? Integer.compare(
-                                ((PgArray) a).elements().length, ((PgArray) b).elements().length)
-                        : 0;
-        return order == 0 ? array().compare(a, b) : order;
+        if (elementOid != Oids.OID) {
+            return array().compare(a, b);
+        }
+        var left = ((PgArray) a).elements();
+        var right = ((PgArray) b).elements();
+        return left.length != right.length
+                ? Integer.compare(left.length, right.length)
+                : Arrays.compare(
+                        left, right, Comparator.nullsLast(Types.get(Oids.OID).codec()::compare));
     }
 
     @Override

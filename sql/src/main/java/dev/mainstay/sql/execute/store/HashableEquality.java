@@ -71,7 +71,7 @@ public interface HashableEquality {
             case Oids.ANYARRAY, Oids.RECORD, Oids.ANYENUM -> STRUCTURE;
             case Oids.FLOAT4, Oids.FLOAT8 -> FLOAT;
             case Oids.ANYRANGE, Oids.ANYMULTIRANGE -> new RangeEquality();
-case Oids.TID -> new TidEquality();
+            case Oids.TID -> new TidEquality();
             default -> new OfType(Types.get(type));
         };
     }
@@ -98,7 +98,6 @@ case Oids.TID -> new TidEquality();
                     Oids.OID,
                     Oids.XID,
                     Oids.CID,
-                    
                     Oids.VARCHAR,
                     Oids.DATE,
                     Oids.TIME,

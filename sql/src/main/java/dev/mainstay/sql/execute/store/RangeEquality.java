@@ -42,7 +42,8 @@ final class RangeEquality implements HashableEquality {
     private static boolean areEqual(PgRange.Bound a, PgRange.Bound b) {
         var value = a.value();
         return a.isInclusive() == b.isInclusive()
-                && HashableEquality.areSame(value == null ? PLAIN : equality(value), value, b.value());
+                && HashableEquality.areSame(
+                        value == null ? PLAIN : equality(value), value, b.value());
     }
 
     private static int hashOf(PgRange.Bound bound) {

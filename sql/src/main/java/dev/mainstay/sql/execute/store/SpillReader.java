@@ -1,10 +1,10 @@
 package dev.mainstay.sql.execute.store;
 
-import dev.mainstay.sql.type.PgMultirange;
-import dev.mainstay.sql.type.PgRange;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.PgArray;
+import dev.mainstay.sql.type.PgMultirange;
+import dev.mainstay.sql.type.PgRange;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.RowId;
@@ -62,8 +62,9 @@ final class SpillReader {
             case SpillTag.ARRAY -> pgArray();
             case SpillTag.ROW -> pgRecord();
             case SpillTag.RANGE -> new PgRange(bound(true), bound(false));
-case SpillTag.MULTIRANGE -> new PgMultirange(Arrays.stream(row()).map(PgRange.class::cast).toList());
-case SpillTag.CODED ->
+            case SpillTag.MULTIRANGE ->
+                    new PgMultirange(Arrays.stream(row()).map(PgRange.class::cast).toList());
+            case SpillTag.CODED ->
                     ((PgType) interned.object((int) number())).codec().decode(array(), -1);
             case SpillTag.INTERNED -> interned.object((int) number());
             default -> throw new AssertionError("no such tag: " + tag);
@@ -71,10 +72,10 @@ case SpillTag.CODED ->
     }
 
     private PgRange.Bound bound(boolean isLower) {
-return new PgRange.Bound(value(), Boolean.TRUE.equals(value()), isLower);
-}
+        return new PgRange.Bound(value(), Boolean.TRUE.equals(value()), isLower);
+    }
 
-private String text() {
+    private String text() {
         int length = (int) number();
         var text = new String(bytes, at, length, StandardCharsets.UTF_8);
         at += length;

@@ -27,8 +27,8 @@ final class SpillTag {
     static final int INTERNED = 17;
 
     static final int ROW_ID = 18;
-static final int RANGE = 19;
-static final int MULTIRANGE = 20;
+    static final int RANGE = 19;
+    static final int MULTIRANGE = 20;
 
     private SpillTag() {}
 }

@@ -1,11 +1,11 @@
 package dev.mainstay.sql.execute.store;
 
-import dev.mainstay.sql.type.PgMultirange;
-import dev.mainstay.sql.type.PgRange;
 import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.PgArray;
+import dev.mainstay.sql.type.PgMultirange;
+import dev.mainstay.sql.type.PgRange;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.RowId;
 import dev.mainstay.sql.type.TimeTz;
@@ -95,24 +95,24 @@ final class SpillWriter {
                 row(row.fields());
             }
             case PgRange(var lower, var upper) -> {
-one(SpillTag.RANGE);
-bound(lower);
-bound(upper);
-}
-case PgMultirange(var ranges) -> {
-one(SpillTag.MULTIRANGE);
-row(ranges.toArray());
-}
-default -> other(value);
+                one(SpillTag.RANGE);
+                bound(lower);
+                bound(upper);
+            }
+            case PgMultirange(var ranges) -> {
+                one(SpillTag.MULTIRANGE);
+                row(ranges.toArray());
+            }
+            default -> other(value);
         }
     }
 
     private void bound(PgRange.Bound bound) {
-value(bound.value());
-value(bound.isInclusive());
-}
+        value(bound.value());
+        value(bound.isInclusive());
+    }
 
-private void other(Object value) {
+    private void other(Object value) {
         var type = InternedObjects.typeOf(value);
         if (type == null) {
             one(SpillTag.INTERNED);
