@@ -157,6 +157,8 @@ final class ExpressionCollations {
     private Expr withInput(Expr node, List<DerivedCollation> children, DerivedCollation input) {
         return switch (node) {
             case Expr.OperatorCall e -> operator(e, children, input);
+            case Expr.ScalarArrayCall e when isUsers(e.operator()) ->
+                    call(e, e.function(), children, input);
             case Expr.ScalarArrayCall e ->
                     new Expr.ScalarArrayCall(
                             operator(e.operator(), children),
@@ -204,9 +206,13 @@ final class ExpressionCollations {
         return CollatedOperators.of(operator, collator(arguments, merge(arguments)));
     }
 
+    private static boolean isUsers(int operator) {
+        return operator >= 0 && BuiltInOperators.of(operator) == null;
+    }
+
     private Expr operator(
             Expr.OperatorCall call, List<DerivedCollation> children, DerivedCollation input) {
-        if (call.operator() >= 0 && BuiltInOperators.of(call.operator()) == null) {
+        if (isUsers(call.operator())) {
             return call(call, call.function(), children, input);
         }
         return new Expr.OperatorCall(

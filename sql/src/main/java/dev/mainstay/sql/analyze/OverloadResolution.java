@@ -1,6 +1,8 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.analyze.CoercionPath.Context;
+import dev.mainstay.sql.function.BuiltInCasts;
+import dev.mainstay.sql.function.CastCatalog;
 import dev.mainstay.sql.kind.TypeCategory;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -49,7 +51,28 @@ final class OverloadResolution {
                 found.add(candidate);
             }
         }
+        if (analysis.keepsBindings && found.size() > 1) {
+            // Stored SQL spells out its casts. A later CREATE CAST must not change what it calls.
+            var plain = new ArrayList<>(found);
+            for (int i = 0; i < count; i++) {
+                int at = i;
+                plain.removeIf(
+                        one -> needsUserCast(analysis.types, arguments[at], one.types()[at]));
+            }
+            return plain.isEmpty() ? found : plain;
+        }
         return found;
+    }
+
+    private static boolean needsUserCast(TypeCatalog types, int source, int target) {
+        int from = types.base(source);
+        int to = types.base(target);
+        if (CastCatalog.of(types.catalog, from, to) != null) {
+            return BuiltInCasts.of(from, to) == null;
+        }
+        return types.element(from) != 0
+                && types.element(to) != 0
+                && needsUserCast(types, types.element(from), types.element(to));
     }
 
     /// Returns the best of several callable candidates, or null if the call is ambiguous.

@@ -44,9 +44,10 @@ final class ViewDdl {
                 parameters
                         .declareIn(ddl.analyzer())
                         .withPast(isStored ? PastTables.REFUSED : ddl.context.past());
-        var query =
-                (isRun ? new Analyzer(context) : Analyzer.forDefinitions(context))
-                        .analyze(statement);
+        var analyzer = isRun ? new Analyzer(context) : Analyzer.forDefinitions(context);
+        var query = analyzer.analyze(statement);
+        // A variable has a collation, which the constant that replaces it lacks.
+        query.collations = analyzer.collationsOf(query);
         if (parameters.substitute(query) && isStored) {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED,
@@ -126,7 +127,7 @@ final class ViewDdl {
 
     /// Returns the query's result columns, renamed by `names`.
     private List<ColumnDraft> columns(Query query, List<String> names, String what) {
-        var collations = Analyzer.forDefinitions(ddl.analyzer()).collationsOf(query);
+
         var columns = new ArrayList<ColumnDraft>();
         for (var target : query.targets) {
             if (target.isJunk()) {
@@ -143,7 +144,7 @@ final class ViewDdl {
             int type = expression.type() == Oids.UNKNOWN ? Oids.TEXT : expression.type();
             var column = new ColumnDraft(at + 1, name, type);
             column.typmod = expression.typmod();
-            column.collation = collations.get(at);
+            column.collation = query.collations.get(at);
             if (column.collation == 0 && CollationCatalog.of(ddl.view()).ofType(type) != 0) {
                 throw Collator.indeterminate(
                         what.equals("view")

@@ -58,7 +58,7 @@ public final class TokenIndex {
         }
     }
 
-    static PgType base(int oid, IntFunction<PgType> typeOf) {
+    public static PgType base(int oid, IntFunction<PgType> typeOf) {
         var type = typeOf.apply(oid);
         return type.kind() == TypeKind.DOMAIN ? base(type.base(), typeOf) : type;
     }

@@ -61,7 +61,7 @@ final class ExclusionCheck implements IndexWriter {
         locks = new ExclusionLocks(index, execution::type);
         operators = new Evaluator[index.parts().size()];
         for (int i = 0; i < operators.length; i++) {
-            int type = index.parts().get(i).type();
+            int type = TokenIndex.base(index.parts().get(i).type(), execution::type).oid();
             var operator =
                     BuiltInOperators.get(
                             CollatedOperators.of(

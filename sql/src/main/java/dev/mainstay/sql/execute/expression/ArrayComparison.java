@@ -41,7 +41,7 @@ final class ArrayComparison implements Evaluator {
         test =
                 CallEvaluators.binary(
                         call.operator(),
-                        compiler.type(call.scalar().type()),
+                        call.scalar(),
                         compiler.type(
                                 arrayType.element() == 0 ? operator.right() : arrayType.element()),
                         new Evaluator[] {x, y},

@@ -179,7 +179,7 @@ final class BooleanEvaluators {
                     CollatedOperators.of(
                             (operator == null ? like : operator).oid(),
                             CollatedOperators.collator(like.oid())),
-                    compiler.type(left.type()),
+                    left,
                     compiler.type(right.type()),
                     both,
                     compiler);

@@ -61,12 +61,15 @@ final class CallEvaluators {
     }
 
     /// Compiles a call of a comparison operator on two evaluators.
+    ///
+    /// @param first the left operand, whose mark gives a user's operator its collation
     static Evaluator binary(
-            int operator, PgType left, PgType right, Evaluator[] both, ExpressionCompiler in) {
+            int operator, Expr first, PgType right, Evaluator[] both, ExpressionCompiler in) {
         var catalog = in.execution.catalog();
         var function =
                 ProcedureCatalog.get(catalog, OperatorCatalog.get(catalog, operator).function());
-        return call(function, site(operator, List.of(left, right), Oids.BOOL, in), both, in);
+        var site = site(operator, List.of(in.type(first.type()), right), Oids.BOOL, in);
+        return call(function, Evaluators.withCollation(site, List.of(first)), both, in);
     }
 
     private static CallSite site(
