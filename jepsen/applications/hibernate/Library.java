@@ -130,8 +130,8 @@ public class Library {
             first.beginTransaction();
             second.beginTransaction();
             var stale = second.find(Book.class, 1L);
-            first.find(Book.class, 1L, LockModeType.PESSIMISTIC_WRITE).pages = 1000;
             first.find(Author.class, 1L, LockModeType.PESSIMISTIC_WRITE);
+            first.find(Book.class, 1L, LockModeType.PESSIMISTIC_WRITE).pages = 1000;
             var free =
                     second.createQuery("from Author order by id", Author.class)
                             .setHibernateLockMode(LockMode.UPGRADE_SKIPLOCKED)

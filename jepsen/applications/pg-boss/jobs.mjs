@@ -12,6 +12,7 @@ const boss = new PgBoss({
   cronWorkerIntervalSeconds: 1,
   monitorIntervalSeconds: 1,
   maintenanceIntervalSeconds: 1,
+  flowIntervalSeconds: 3600,
 });
 boss.on("error", (error) => {
   throw error;
@@ -40,7 +41,6 @@ for (const policy of Object.values(policies)) {
     assert.equal((await boss.complete(queue, job.id)).affected, 1);
   }
 }
-await boss.deleteQueue("short-true");
 
 // Competing workers get each job once.
 await boss.createQueue("mail", { partition: true, notify: true });
@@ -92,9 +92,10 @@ assert((await boss.getQueueStats("mail", { bucketSeconds: 60, percentiles: [50] 
 const drift = await boss.detectSchemaDrift();
 assert(drift.ok, JSON.stringify(drift));
 
-// Ten versions back, and forward again.
+// While nothing runs in the background: drop a partition, go ten versions back, and migrate again.
 const version = await boss.schemaVersion();
 await boss.stop({ close: false });
+await boss.deleteQueue("short-true");
 for (let from = version; from > version - 10; from--) {
   await sql(getRollbackPlans("pgboss", from));
 }
