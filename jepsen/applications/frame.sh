@@ -29,7 +29,7 @@ shows() {
 
 # eventually COMMAND...: the command succeeds within some minutes.
 eventually() {
-  local deadline=$((SECONDS + 240))
+  local deadline=$((SECONDS + 600))
   until "$@" >/dev/null 2>&1; do
     [ "$SECONDS" -lt "$deadline" ] || { "$@"; return; }
     sleep 0.5

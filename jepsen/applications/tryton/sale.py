@@ -41,7 +41,7 @@ sale.reload()
 sale.invoices[0].click("post")
 
 assert (sale.shipment_state, sale.total_amount) == ("sent", 30), sale.shipment_state
-assert customer.__class__(customer.id).receivable == 30
+assert Model.get("party.party")(customer.id).receivable == 30
 (storage,) = Model.get("stock.location").find([("code", "=", "STO")])
 with config.get_config().set_context(locations=[storage.id]):
     assert Model.get("product.product")(template.products[0].id).quantity == -3

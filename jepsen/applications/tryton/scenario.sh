@@ -1,5 +1,5 @@
 # Tryton: activates and updates its modules for accounts, stock and sales, and makes a sale.
-export TRYTOND_CONFIG=$PWD/trytond.conf TRYTONPASSFILE=$PWD/password
+export TRYTOND_CONFIG=$PWD/trytond.conf TRYTONPASSFILE=$PWD/password DB_NAME=$PGDATABASE
 printf '[database]\nuri = postgresql://\npath = %s\n' "$PWD" >trytond.conf
 echo 'a long secret' >password
 # With these extensions Tryton searches by similarity and without accents.

@@ -5,13 +5,14 @@ import dev.mainstay.sql.ast.Expression.AExprKind;
 import dev.mainstay.sql.ast.Expression.AIndirection;
 import dev.mainstay.sql.ast.Expression.Indirection;
 import dev.mainstay.sql.ast.Expression.SubLinkType;
+import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the name of a result column that has no alias. PostgreSQL: `FigureColname`.
-final class ResultColumnNames {
+public final class ResultColumnNames {
 
     private static final String NONE = "?column?";
 
@@ -25,6 +26,12 @@ final class ResultColumnNames {
     static String of(Expression expression, @Nullable Expr analyzed) {
         var name = find(expression, analyzed);
         return name == null ? NONE : name.text();
+    }
+
+    /// Names the column of an index that holds this stored expression.
+    public static String ofIndex(String expression) {
+        var name = find(Parser.parseExpression(expression), null);
+        return name == null ? "expr" : name.text();
     }
 
     private static Name strong(String text) {

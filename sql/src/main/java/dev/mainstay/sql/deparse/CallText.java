@@ -16,8 +16,7 @@ final class CallText {
     static void function(SqlWriter out, Expr.FunctionCall call) {
         var procedure = ProcedureCatalog.get(out.catalog(), call.function());
         var arguments = call.arguments();
-        if (call.form() == Expr.Form.SQL_SYNTAX
-                && SpecialFormText.write(out, call, procedure, arguments)) {
+        if (call.form() == Expr.Form.SQL_SYNTAX && SpecialFormText.write(out, call, procedure)) {
             return;
         }
         name(out, procedure).add("(");

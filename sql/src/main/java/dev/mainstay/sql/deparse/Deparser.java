@@ -80,11 +80,10 @@ public final class Deparser {
         });
     }
 
-    /// Deparses an expression, in parentheses unless it is a column or a plain call.
+    /// Deparses an expression, in parentheses unless it is a column or looks like a call.
     public String operand(Expr expression, @Nullable Relation relation) {
         var text = expression(expression, relation);
-        boolean isCall =
-                expression instanceof Expr.FunctionCall call && call.form() == Expr.Form.CALL;
+        boolean isCall = FromText.looksLikeCall(expression);
         return isCall || expression instanceof Expr.Var ? text : "(" + text + ")";
     }
 

@@ -167,15 +167,19 @@ final class FromText {
                         .equals("array_unnest");
     }
 
+    /// Returns whether the grammar takes the expression's text where it wants a function call.
+    static boolean looksLikeCall(Expr expression) {
+        return switch (expression) {
+            case Expr.FunctionCall _ -> CastNode.of(expression) == null;
+            case Expr.Coalesce _, Expr.MinMax _, Expr.SqlValue _ -> true;
+            case Expr.OperatorCall e -> e.kind() == OperatorForm.NULLIF;
+            default -> false;
+        };
+    }
+
     /// Writes a function in FROM. Anything that does not look like a call is wrapped in CAST.
     private void call(Expr expression) {
-        boolean isCall =
-                switch (expression) {
-                    case Expr.FunctionCall _ -> CastNode.of(expression) == null;
-                    case Expr.Coalesce _, Expr.MinMax _, Expr.SqlValue _ -> true;
-                    case Expr.OperatorCall e -> e.kind() == OperatorForm.NULLIF;
-                    default -> false;
-                };
+        boolean isCall = looksLikeCall(expression);
         out.add(isCall ? "" : "CAST(");
         ExpressionText.write(out, expression, isCall);
         if (!isCall) {

@@ -19,9 +19,13 @@ final class SpecialFormText {
     }
 
     /// Writes the call. Returns false, and writes nothing, if the function has no special syntax.
-    static boolean write(
-            SqlWriter out, Expr.FunctionCall call, Procedure procedure, List<Expr> arguments) {
-        return new SpecialFormText(out, call, arguments).write(procedure.name());
+    static boolean write(SqlWriter out, Expr.FunctionCall call, Procedure procedure) {
+        var notation = call.notation();
+        var written =
+                notation == null
+                        ? call.arguments()
+                        : call.arguments().subList(0, notation.positional());
+        return new SpecialFormText(out, call, written).write(procedure.name());
     }
 
     private boolean write(String name) {

@@ -644,6 +644,182 @@ FROM pg_type t
 WHERE t.typtype = 'c' AND (p.grantee = 0 OR e.oid IS NOT NULL)
     AND (pg_has_role(o.oid, 'USAGE') OR pg_has_role(e.oid, 'USAGE') OR p.grantee = 0);
 
+CREATE VIEW role_udt_grants AS
+SELECT * FROM information_schema.udt_privileges
+WHERE grantor IN (SELECT role_name FROM information_schema.enabled_roles)
+    OR grantee IN (SELECT role_name FROM information_schema.enabled_roles);
+
+CREATE VIEW routine_privileges AS
+SELECT o.rolname AS grantor, coalesce(e.rolname, 'PUBLIC'::name) AS grantee,
+    current_database() AS specific_catalog, n.nspname AS specific_schema,
+    (p.proname::text || '_' || p.oid::text)::name AS specific_name,
+    current_database() AS routine_catalog, n.nspname AS routine_schema, p.proname AS routine_name,
+    g.privilege_type::varchar AS privilege_type,
+    CASE WHEN pg_has_role(e.oid, p.proowner, 'USAGE') OR g.is_grantable THEN 'YES' ELSE 'NO'
+        END::varchar(3) AS is_grantable
+FROM pg_proc p
+    JOIN pg_namespace n ON n.oid = p.pronamespace
+    CROSS JOIN LATERAL aclexplode(coalesce(p.proacl, acldefault('f', p.proowner))) g
+    JOIN pg_authid o ON o.oid = g.grantor
+    LEFT JOIN pg_authid e ON e.oid = g.grantee
+WHERE g.grantee = 0 OR pg_has_role(o.oid, 'USAGE') OR pg_has_role(e.oid, 'USAGE');
+
+CREATE VIEW role_routine_grants AS
+SELECT * FROM information_schema.routine_privileges
+WHERE grantor IN (SELECT role_name FROM information_schema.enabled_roles)
+    OR grantee IN (SELECT role_name FROM information_schema.enabled_roles);
+
+CREATE VIEW usage_privileges AS
+SELECT o.rolname AS grantor, 'PUBLIC'::name AS grantee, current_database() AS object_catalog,
+    n.nspname AS object_schema, c.collname AS object_name, 'COLLATION'::varchar AS object_type,
+    'USAGE'::varchar AS privilege_type, 'NO'::varchar(3) AS is_grantable
+FROM pg_collation c
+    JOIN pg_namespace n ON n.oid = c.collnamespace
+    JOIN pg_authid o ON o.oid = c.collowner
+WHERE c.collencoding IN (-1, 6)
+UNION ALL
+SELECT o.rolname, coalesce(e.rolname, 'PUBLIC'::name), current_database(), n.nspname, x.name,
+    x.kind::varchar, 'USAGE'::varchar,
+    CASE WHEN pg_has_role(e.oid, x.owner, 'USAGE') OR g.is_grantable THEN 'YES' ELSE 'NO'
+        END::varchar(3) AS is_grantable
+FROM (SELECT typnamespace, typname, 'DOMAIN', typowner, coalesce(typacl, acldefault('T', typowner))
+        FROM pg_type WHERE typtype = 'd'
+        UNION ALL
+        SELECT relnamespace, relname, 'SEQUENCE', relowner,
+            coalesce(relacl, acldefault('r', relowner))
+        FROM pg_class WHERE relkind = 'S') x(namespace, name, kind, owner, acl)
+    JOIN pg_namespace n ON n.oid = x.namespace
+    CROSS JOIN LATERAL aclexplode(x.acl) g
+    JOIN pg_authid o ON o.oid = g.grantor
+    LEFT JOIN pg_authid e ON e.oid = g.grantee
+WHERE g.privilege_type = 'USAGE'
+    AND (g.grantee = 0 OR pg_has_role(o.oid, 'USAGE') OR pg_has_role(e.oid, 'USAGE'));
+
+CREATE VIEW role_usage_grants AS
+SELECT * FROM information_schema.usage_privileges
+WHERE grantor IN (SELECT role_name FROM information_schema.enabled_roles)
+    OR grantee IN (SELECT role_name FROM information_schema.enabled_roles);
+
+CREATE VIEW collation_character_set_applicability AS
+SELECT collation_catalog, collation_schema, collation_name, NULL::name AS character_set_catalog,
+    NULL::name AS character_set_schema, 'UTF8'::name AS character_set_name
+FROM information_schema.collations;
+
+CREATE VIEW check_constraint_routine_usage AS
+SELECT DISTINCT current_database() AS constraint_catalog, nc.nspname AS constraint_schema,
+    c.conname AS constraint_name, current_database() AS specific_catalog,
+    np.nspname AS specific_schema, (p.proname::text || '_' || p.oid::text)::name AS specific_name
+FROM pg_constraint c
+    JOIN pg_namespace nc ON nc.oid = c.connamespace
+    JOIN pg_depend d ON d.objid = c.oid AND d.classid = 2606 AND d.refclassid = 1255
+    JOIN pg_proc p ON p.oid = d.refobjid
+    JOIN pg_namespace np ON np.oid = p.pronamespace
+WHERE c.contype = 'c' AND pg_has_role(p.proowner, 'USAGE');
+
+CREATE VIEW column_column_usage AS
+SELECT DISTINCT current_database() AS table_catalog, n.nspname AS table_schema,
+    c.relname AS table_name, used.attname AS column_name, made.attname AS dependent_column
+FROM pg_class c
+    JOIN pg_namespace n ON n.oid = c.relnamespace
+    JOIN pg_attribute made ON made.attrelid = c.oid AND made.attgenerated <> ''
+    JOIN pg_attrdef ad ON ad.adrelid = c.oid AND ad.adnum = made.attnum
+    JOIN pg_depend d ON d.objid = ad.oid AND d.classid = 2604 AND d.refclassid = 1259
+        AND d.refobjid = c.oid AND d.refobjsubid <> made.attnum
+    JOIN pg_attribute used ON used.attrelid = c.oid AND used.attnum = d.refobjsubid
+WHERE pg_has_role(c.relowner, 'USAGE');
+
+CREATE VIEW domain_udt_usage AS
+SELECT current_database() AS udt_catalog, nb.nspname AS udt_schema, b.typname AS udt_name,
+    current_database() AS domain_catalog, nt.nspname AS domain_schema, t.typname AS domain_name
+FROM pg_type t
+    JOIN pg_namespace nt ON nt.oid = t.typnamespace
+    JOIN pg_type b ON b.oid = t.typbasetype
+    JOIN pg_namespace nb ON nb.oid = b.typnamespace
+WHERE t.typtype = 'd' AND pg_has_role(b.typowner, 'USAGE');
+
+CREATE VIEW user_defined_types AS
+SELECT current_database() AS user_defined_type_catalog, n.nspname AS user_defined_type_schema,
+    t.typname AS user_defined_type_name, 'STRUCTURED'::varchar AS user_defined_type_category,
+    'YES'::varchar(3) AS is_instantiable, NULL::varchar(3) AS is_final,
+    NULL::varchar AS ordering_form, NULL::varchar AS ordering_category,
+    NULL::name AS ordering_routine_catalog, NULL::name AS ordering_routine_schema,
+    NULL::name AS ordering_routine_name, NULL::varchar AS reference_type,
+    NULL::varchar AS data_type, NULL::integer AS character_maximum_length,
+    NULL::integer AS character_octet_length, NULL::name AS character_set_catalog,
+    NULL::name AS character_set_schema, NULL::name AS character_set_name,
+    NULL::name AS collation_catalog, NULL::name AS collation_schema, NULL::name AS collation_name,
+    NULL::integer AS numeric_precision, NULL::integer AS numeric_precision_radix,
+    NULL::integer AS numeric_scale, NULL::integer AS datetime_precision,
+    NULL::varchar AS interval_type, NULL::integer AS interval_precision,
+    NULL::name AS source_dtd_identifier, NULL::name AS ref_dtd_identifier
+FROM pg_class c
+    JOIN pg_type t ON t.oid = c.reltype
+    JOIN pg_namespace n ON n.oid = c.relnamespace
+WHERE c.relkind = 'c' AND (pg_has_role(t.typowner, 'USAGE') OR has_type_privilege(t.oid, 'USAGE'));
+
+CREATE VIEW data_type_privileges AS
+SELECT udt_catalog AS object_catalog, udt_schema AS object_schema, udt_name AS object_name,
+    'USER-DEFINED TYPE'::varchar AS object_type, dtd_identifier
+FROM information_schema.attributes
+UNION ALL
+SELECT table_catalog, table_schema, table_name, 'TABLE'::varchar, dtd_identifier
+FROM information_schema.columns
+UNION ALL
+SELECT domain_catalog, domain_schema, domain_name, 'DOMAIN'::varchar, dtd_identifier
+FROM information_schema.domains
+UNION ALL
+SELECT specific_catalog, specific_schema, specific_name, 'ROUTINE'::varchar, dtd_identifier
+FROM information_schema.parameters
+UNION ALL
+SELECT specific_catalog, specific_schema, specific_name, 'ROUTINE'::varchar, dtd_identifier
+FROM information_schema.routines;
+
+CREATE VIEW element_types AS
+SELECT current_database() AS object_catalog, n.nspname AS object_schema, x.name AS object_name,
+    x.kind::varchar AS object_type, x.place::text::name AS collection_type_identifier,
+    CASE WHEN ne.nspname = 'pg_catalog' THEN format_type(e.oid, NULL) ELSE 'USER-DEFINED'
+        END::varchar AS data_type,
+    NULL::integer AS character_maximum_length, NULL::integer AS character_octet_length,
+    NULL::name AS character_set_catalog, NULL::name AS character_set_schema,
+    NULL::name AS character_set_name,
+    CASE WHEN nco.nspname IS NOT NULL THEN current_database() END AS collation_catalog,
+    nco.nspname AS collation_schema, co.collname AS collation_name,
+    NULL::integer AS numeric_precision, NULL::integer AS numeric_precision_radix,
+    NULL::integer AS numeric_scale, NULL::integer AS datetime_precision,
+    NULL::varchar AS interval_type, NULL::integer AS interval_precision,
+    NULL::varchar AS domain_default,
+    current_database() AS udt_catalog, ne.nspname AS udt_schema, e.typname AS udt_name,
+    NULL::name AS scope_catalog, NULL::name AS scope_schema, NULL::name AS scope_name,
+    NULL::integer AS maximum_cardinality,
+    ('a' || x.place::text)::name AS dtd_identifier
+FROM (SELECT c.relnamespace, c.relname,
+            CASE c.relkind WHEN 'c' THEN 'USER-DEFINED TYPE' ELSE 'TABLE' END,
+            a.attnum::integer, a.atttypid, a.attcollation
+        FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid
+        WHERE a.attnum > 0 AND NOT a.attisdropped AND c.relkind IN ('r', 'v', 'f', 'c', 'p')
+            AND NOT pg_is_other_temp_schema(c.relnamespace)
+            AND (pg_has_role(c.relowner, 'USAGE') OR CASE c.relkind
+                WHEN 'c' THEN has_type_privilege(c.reltype, 'USAGE')
+                ELSE has_column_privilege(c.oid, a.attnum, 'SELECT, INSERT, UPDATE, REFERENCES') END)
+        UNION ALL
+        SELECT typnamespace, typname, 'DOMAIN', 1, typbasetype, typcollation
+        FROM pg_type
+        WHERE typtype = 'd' AND (pg_has_role(typowner, 'USAGE') OR has_type_privilege(oid, 'USAGE'))
+        UNION ALL
+        SELECT p.pronamespace, (p.proname::text || '_' || p.oid::text)::name, 'ROUTINE', (u.n - 1)::integer,
+            u.x, 0::oid
+        FROM pg_proc p CROSS JOIN LATERAL
+            unnest(p.prorettype || coalesce(p.proallargtypes, p.proargtypes::oid[]))
+            WITH ORDINALITY u(x, n)
+        WHERE pg_has_role(p.proowner, 'USAGE') OR has_function_privilege(p.oid, 'EXECUTE')
+    ) x(namespace, name, kind, place, type, collated)
+    JOIN pg_namespace n ON n.oid = x.namespace
+    JOIN pg_type t ON t.oid = x.type AND t.typlen = -1
+    JOIN pg_type e ON e.oid = t.typelem
+    JOIN pg_namespace ne ON ne.oid = e.typnamespace
+    LEFT JOIN pg_collation co ON co.oid = x.collated AND co.oid <> 100
+    LEFT JOIN pg_namespace nco ON nco.oid = co.collnamespace;
+
 CREATE VIEW triggers AS
 SELECT current_database() AS trigger_catalog, n.nspname AS trigger_schema,
     t.tgname AS trigger_name, e.name::varchar AS event_manipulation,
