@@ -322,7 +322,17 @@ final class AlterTableState {
     /// Does the same as [#finish], but returns the validation of the foreign keys over changed
     /// columns.
     Runnable finishRows() {
-        var changed = values.keySet().stream().filter(n -> n <= before.columns().size()).toList();
+        // Under another collation, a key may no longer equal its parent's.
+        var changed =
+                before.columns().stream()
+                        .filter(column ->
+                                values.containsKey(column.number())
+                                        || column.collation()
+                                                != draft.columns
+                                                        .get(column.number() - 1)
+                                                        .collation())
+                        .map(Column::number)
+                        .toList();
         var keys = new ForeignKeyDdl(ddl, naming).lockKeysOver(draft.build(), changed);
         Relation after;
         if (needsRewrite && before.storage() != 0) {

@@ -27,8 +27,9 @@ public final class OperatorCatalog {
 
     private OperatorCatalog() {}
 
+    /// Returns the operator with an oid. For a variant of [CollatedOperators] it is the plain one.
     public static @Nullable Operator of(CatalogView catalog, int oid) {
-        var builtIn = BuiltInOperators.of(oid);
+        var builtIn = BuiltInOperators.of(CollatedOperators.plain(oid));
         if (builtIn != null) {
             return placed(catalog, builtIn);
         }
