@@ -1,5 +1,7 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.type.Oids;
+
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.error.SqlException;
@@ -64,7 +66,10 @@ record DerivedCollation(
         if (other.collation == collation || strength == Strength.CONFLICT) {
             return this;
         }
-        if (strength == Strength.EXPLICIT) {
+        if (collation != Collation.DEFAULT && areAlike(collation, other.collation, collations)) {
+            return this;
+        }
+        if (strength == Strength.EXPLICIT && !areAlike(collation, other.collation, collations)) {
             throw mismatch("explicit", other.collation, collations).at(other.location);
         }
         if (collation == Collation.DEFAULT || other.collation == Collation.DEFAULT) {
@@ -72,6 +77,12 @@ record DerivedCollation(
         }
         return new DerivedCollation(
                 type, collation, Strength.CONFLICT, other.collation, other.location, List.of());
+    }
+
+    /// Returns whether two collations both sort by code points, as "C" and "POSIX" do. Unlike in
+    /// PostgreSQL they do not conflict, because views and programs of format 2 may mix them.
+    static boolean areAlike(int one, int other, CollationCatalog collations) {
+        return one != 0 && other != 0 && collations.collator(Oids.TEXT, one).isC() && collations.collator(Oids.TEXT, other).isC();
     }
 
     /// Throws 42P21 for a conflict, where values are sorted or grouped.

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.txn.Feature;
+
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.DefElem;
@@ -43,7 +45,7 @@ final class CreateIndex {
     ///
     /// @param mayDefer whether to add the index of a permanent table as not ready, without entries
     @Nullable Index run(IndexStmt statement, boolean mayDefer) {
-        var method = method(statement.accessMethod());
+        var method = usable(method(statement.accessMethod()));
         var found = ddl.get(statement.relation());
         if (!found.kind().isTable() && found.kind() != RelationKind.MATERIALIZED_VIEW) {
             throw new SqlException(
@@ -171,6 +173,11 @@ final class CreateIndex {
                     SqlState.UNDEFINED_OBJECT, "access method \"" + name + "\" does not exist");
         }
         return method;
+    }
+
+    /// Returns btree for hash until an upgrade is finished, which is how format 2 stores a hash index.
+    private IndexMethod usable(IndexMethod method) {
+        return method == IndexMethod.HASH && !ddl.allows(Feature.INDEX_METHODS) ? IndexMethod.BTREE : method;
     }
 
     static SqlException unsupported(IndexMethod method, String what) {
