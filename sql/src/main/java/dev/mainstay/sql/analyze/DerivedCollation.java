@@ -1,12 +1,11 @@
 package dev.mainstay.sql.analyze;
 
-import dev.mainstay.sql.type.Oids;
-
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Collator;
+import dev.mainstay.sql.type.Oids;
 import java.util.List;
 
 /// The collation of an expression, and how strongly it applies to the expressions around it.
@@ -82,7 +81,10 @@ record DerivedCollation(
     /// Returns whether two collations both sort by code points, as "C" and "POSIX" do. Unlike in
     /// PostgreSQL they do not conflict, because views and programs of format 2 may mix them.
     static boolean areAlike(int one, int other, CollationCatalog collations) {
-        return one != 0 && other != 0 && collations.collator(Oids.TEXT, one).isC() && collations.collator(Oids.TEXT, other).isC();
+        return one != 0
+                && other != 0
+                && collations.collator(Oids.TEXT, one).isC()
+                && collations.collator(Oids.TEXT, other).isC();
     }
 
     /// Throws 42P21 for a conflict, where values are sorted or grouped.

@@ -306,7 +306,9 @@ final class QueryCollations {
         for (int i = 0; i < Math.min(first.size(), all.size()); i++) {
             int own = first.get(i).usable();
             int overall = all.get(i).usable();
-            if (own != 0 && own != overall && !DerivedCollation.areAlike(own, overall, collations)) {
+            if (own != 0
+                    && own != overall
+                    && !DerivedCollation.areAlike(own, overall, collations)) {
                 throw new SqlException(
                                 SqlState.COLLATION_MISMATCH,
                                 ("recursive query \"%s\" column %d has collation \"%s\" in"

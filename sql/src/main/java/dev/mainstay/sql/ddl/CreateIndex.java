@@ -1,7 +1,5 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.txn.Feature;
-
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.DefElem;
@@ -20,6 +18,7 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.system.IndexColumns;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,9 +174,12 @@ final class CreateIndex {
         return method;
     }
 
-    /// Returns btree for hash until an upgrade is finished, which is how format 2 stores a hash index.
+    /// Returns btree for hash until an upgrade is finished, which is how format 2 stores a hash
+    /// index.
     private IndexMethod usable(IndexMethod method) {
-        return method == IndexMethod.HASH && !ddl.allows(Feature.INDEX_METHODS) ? IndexMethod.BTREE : method;
+        return method == IndexMethod.HASH && !ddl.allows(Feature.INDEX_METHODS)
+                ? IndexMethod.BTREE
+                : method;
     }
 
     static SqlException unsupported(IndexMethod method, String what) {
