@@ -154,6 +154,25 @@ class AsOfTest {
     }
 
     @Test
+    void collationThatIsGone_givesWayToTheDefault() {
+        run(
+                "create collation ci (provider = icu, locale = 'und-u-ks-level2', deterministic ="
+                        + " false)");
+        run("create domain word as text collate \"en-x-icu\"");
+        run("create table t (k text collate ci primary key, w word)");
+        run("insert into t values ('a', 'a'), ('B', 'B')");
+        run("alter table t add m varchar(3) collate ci default 'm'");
+        var then = " for system_time as of " + now() + " ";
+        run("drop table t; drop collation ci; drop domain word");
+        run("create table saved as select * from t" + then);
+
+        for (var from : List.of("t" + then, "saved ")) {
+            assertThat(ask("select k, m from " + from + "where k in ('B', 'A')")).isEqualTo("B|m");
+            assertThat(ask("select min(k), min(w) from " + from)).isEqualTo("B|a");
+        }
+    }
+
+    @Test
     void whatCannotBeAnswered_isRefused() {
         createRows();
         run("create view v as table t; create temp table tmp (a int)");

@@ -95,22 +95,31 @@ public record PastTable(
     }
 
     private static Column column(Column c, CatalogView then, CatalogView current) {
-        var type = c.isDropped() ? null : substitute(c.type(), then, current);
-        if (c.isDropped() || (type != null && type.oid() == c.type())) {
+        if (c.isDropped()) {
+            return c;
+        }
+        var type = substitute(c.type(), then, current);
+        boolean isSameType = type != null && type.oid() == c.type();
+        // The values of a dropped domain keep its collation.
+        int collation = isSameType ? c.collation() : CollationCatalog.of(then).collation(c);
+        if (Collation.isUserDefined(collation)
+                && CollationCatalog.of(current).find(collation) == null) {
+            collation = Collation.DEFAULT;
+        } else if (isSameType) {
             return c;
         }
         return new Column(
                 c.number(),
                 c.name(),
                 type == null ? Oids.TEXT : type.oid(),
-                -1,
+                isSameType ? c.typmod() : -1,
                 c.isNotNull(),
                 null,
                 c.identity(),
                 false,
                 false,
-                null,
-                c.collation(),
+                isSameType ? c.missing() : null,
+                collation,
                 0,
                 Map.of());
     }

@@ -5,6 +5,7 @@ import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
@@ -26,22 +27,23 @@ final class RowFilterAnalysis {
     static StoredSqlWriter.Stored of(DdlStatement ddl, Expression written, Relation table) {
         check(
                 new Analyzer(ddl.analyzer()).analyzeExpression(written, table, KIND, 0, -1),
+                table,
                 ddl.view());
         return new StoredSqlWriter(ddl).condition(written, table, KIND);
     }
 
-    private static void check(Expr part, CatalogView catalog) {
-        var objection = objection(part, catalog);
+    private static void check(Expr part, Relation table, CatalogView catalog) {
+        var objection = objection(part, table, catalog);
         if (objection != null) {
             throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED, "invalid publication WHERE expression")
                     .withDetail(objection)
                     .at(part.location());
         }
-        ExprTree.each(part, inner -> check(inner, catalog));
+        ExprTree.each(part, inner -> check(inner, table, catalog));
     }
 
-    private static @Nullable String objection(Expr part, CatalogView catalog) {
+    private static @Nullable String objection(Expr part, Relation table, CatalogView catalog) {
         if (!isAllowedKind(part)) {
             return "Only columns, constants, built-in operators, built-in data types, built-in"
                     + " collations, and immutable built-in functions are allowed.";
@@ -51,6 +53,16 @@ final class RowFilterAnalysis {
         }
         if (isUsers(part.type())) {
             return "User-defined types are not allowed.";
+        }
+        int collation =
+                switch (part) {
+                    case Expr.Var column when column.attribute() > 0 ->
+                            table.column(column.attribute()).collation();
+                    case Expr.Collate collate -> collate.collation();
+                    default -> 0;
+                };
+        if (Collation.isUserDefined(collation)) {
+            return "User-defined collations are not allowed.";
         }
         boolean isMutable =
                 part instanceof Expr.RowCompare rows
