@@ -154,7 +154,9 @@ public final class SessionSettings {
         var setting = SettingList.find(key);
         if (setting == null) {
             SettingRules.checkCustom(name);
-            put(key, value == null ? "" : value, isLocal);
+            // As in PostgreSQL, a custom setting exists from now on, even after a rollback.
+            var initial = defaults.computeIfAbsent(key, _ -> "");
+            put(key, value == null ? initial : value, isLocal);
             return;
         }
         checkContext(setting, name);
@@ -230,7 +232,7 @@ public final class SessionSettings {
         for (var key : keys) {
             var setting = SettingList.find(key);
             if (setting == null) {
-                put(key, "", false);
+                put(key, defaults.getOrDefault(key, ""), false);
             } else if (!isKeptByResetAll(key)) {
                 put(key, defaults.getOrDefault(key, setting.initial()), false);
             }
