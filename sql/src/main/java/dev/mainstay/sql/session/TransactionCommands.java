@@ -120,7 +120,7 @@ final class TransactionCommands {
         throw new SqlException(
                         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                         "prepared transactions are disabled")
-                .withHint("Set max_prepared_transactions to a nonzero value.");
+                .withHint("Mainstay has no two-phase commit. Use COMMIT.");
     }
 
     private void checkBlock(String what) {
