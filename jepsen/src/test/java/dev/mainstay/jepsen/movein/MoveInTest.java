@@ -113,7 +113,11 @@ class MoveInTest {
                         "obstacles",
                         """
                         CREATE ROLE checked PASSWORD 'secret';
-                        CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id);
+                        CREATE EXTENSION ltree; CREATE EXTENSION pgcrypto;
+                        CREATE TABLE parts (id int PRIMARY KEY, path ltree);
+                        CREATE TABLE cards (id int PRIMARY KEY, hash bytea DEFAULT digest('', 'md5'),
+                            pin bytea DEFAULT pgp_sym_encrypt('', ''));
+                        CREATE POLICY small ON cards USING (xml_is_well_formed_content(id::text));
                         CREATE VIEW of_parts AS TABLE parts;
                         CREATE TABLE docs (id int PRIMARY KEY, tags text[], shapes polygon[],
                             body text CHECK (xml_is_well_formed(body)));
@@ -127,15 +131,17 @@ class MoveInTest {
 
         assertThat(move.fails())
                 .contains(
-                        "error: table public.parts: ",
-                        "error: not tried: view public.of_parts",
+                        "error: extension ltree: ",
+                        "table public.parts, view public.of_parts",
+                        "calls pgp_sym_encrypt()",
+                        "warning: policy small on table public.cards: calls ",
                         "error: index public.by_tag: ",
                         "error: column public.docs.shapes: ",
                         "error: table public.keyless: has had updates or deletes",
                         "error: table public.cache: is unlogged",
                         "error: large objects: ",
                         "calls xml_is_well_formed()")
-                .doesNotContain("secret", "SCRAM");
+                .doesNotContain("secret", "SCRAM", "digest()");
         assertThat(query(cluster.sqlPort(0), "postgres", objects)).isEqualTo(before);
         assertThat(move.onSource(LEFT_ON_SOURCE)).isEmpty();
     }
