@@ -116,7 +116,8 @@ final class SourceChecks {
         if (!locale.sortsByCodePoints()) {
             findings.warning(
                     "collation " + locale.name(),
-                    "a new target database gets this locale if Mainstay has it, but ORDER BY and < may differ");
+                    "a new target database gets this locale if Mainstay has it, but ORDER BY and <"
+                            + " may differ");
         }
     }
 
@@ -196,7 +197,8 @@ final class SourceChecks {
     private void checkCalls() {
         for (var row : source.rows(CALLS)) {
             var builtIn = BuiltInProcedures.of(Integer.parseUnsignedInt(row.get(1)));
-            var candidates = builtIn == null ? BuiltInProcedures.named(row.get(2)) : List.of(builtIn);
+            var candidates =
+                    builtIn == null ? BuiltInProcedures.named(row.get(2)) : List.of(builtIn);
             if (!candidates.isEmpty() && candidates.stream().allMatch(SourceChecks::isMissing)) {
                 findings.warning(
                         row.getFirst().replace("rule _RETURN on ", ""),
