@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class CatalogChange {
 
     private static final int LISTED_MAX = 512;
+    private static final byte[] NO_LIST = {};
 
     /// Unique on this node.
     final long number;
@@ -28,11 +29,34 @@ final class CatalogChange {
     private final @Nullable CatalogChange previous;
     private final int depth;
 
-    CatalogChange(long number, Key key, @Nullable CatalogChange previous) {
+    /// The list of the epoch key. It grows from the previous one, because a transaction may change
+    /// hundreds of objects, as the fixtures of Rails do.
+    private final byte[] listed;
+
+    CatalogChange(long number, int database, Key key, @Nullable CatalogChange previous) {
         this.number = number;
         this.key = key;
         this.previous = previous;
         depth = previous == null ? 1 : previous.depth + 1;
+        listed =
+                depth > LISTED_MAX
+                        ? NO_LIST
+                        : withKey(
+                                previous == null ? NO_LIST : previous.listed,
+                                CatalogKeys.stored(database, key).bytes());
+    }
+
+    private static byte[] withKey(byte[] list, byte[] key) {
+        for (int at = 0; at < list.length; at += 1 + list[at]) {
+            if (Arrays.equals(list, at + 1, at + 1 + list[at], key, 0, key.length)) {
+                return list;
+            }
+        }
+        return new ByteSink(list.length + 1 + key.length)
+                .raw(list)
+                .int8(key.length)
+                .raw(key)
+                .toByteArray();
     }
 
     /// Returns the keys that may differ between the states after two changes of one transaction.
@@ -54,15 +78,8 @@ final class CatalogChange {
         return keys;
     }
 
-    byte[] epochValue(int database) {
-        var value = new ByteSink(64).int64(number);
-        if (depth <= LISTED_MAX) {
-            keysSince(null).stream()
-                    .map(k -> CatalogKeys.stored(database, k))
-                    .sorted()
-                    .forEach(k -> value.int8(k.bytes().length).raw(k.bytes()));
-        }
-        return value.toByteArray();
+    byte[] epochValue() {
+        return new ByteSink(Long.BYTES + listed.length).int64(number).raw(listed).toByteArray();
     }
 
     static long number(StoredRow epoch) {

@@ -220,8 +220,10 @@ public final class SessionCatalog {
         }
         touched.add(key);
         var previous = change(transaction.getNewest(CatalogKeys.EPOCH.bytes()));
-        var change = new CatalogChange(CHANGES.incrementAndGet(), key, previous);
+        var change =
+                new CatalogChange(
+                        CHANGES.incrementAndGet(), transaction.databaseOid(), key, previous);
         changes.put(change.number, change);
-        return change.epochValue(transaction.databaseOid());
+        return change.epochValue();
     }
 }
