@@ -115,7 +115,8 @@ class MoveInTest {
                         CREATE ROLE checked PASSWORD 'secret';
                         CREATE EXTENSION ltree; CREATE EXTENSION pgcrypto;
                         CREATE TABLE parts (id int PRIMARY KEY, path ltree);
-                        CREATE TABLE cards (id int PRIMARY KEY, hash bytea DEFAULT digest('', 'md5'),
+                        CREATE TABLE cards (id int PRIMARY KEY,
+                            hash bytea DEFAULT digest('', 'md5'),
                             pin bytea DEFAULT pgp_sym_encrypt('', ''));
                         CREATE POLICY small ON cards USING (xml_is_well_formed_content(id::text));
                         CREATE VIEW of_parts AS TABLE parts;

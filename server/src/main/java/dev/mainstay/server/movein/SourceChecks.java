@@ -18,7 +18,8 @@ final class SourceChecks {
     private static final String CALLS =
             """
             SELECT DISTINCT pg_describe_object(catalog, oid, 0), called[1],
-                (SELECT proname FROM pg_proc p JOIN pg_depend ON (classid, objid) = (p.tableoid, p.oid)
+                (SELECT proname FROM pg_proc p
+                        JOIN pg_depend ON (classid, objid) = (p.tableoid, p.oid)
                     WHERE p.oid = called[1]::oid AND deptype = 'e')
             FROM (SELECT tableoid, oid, ev_action::text FROM pg_rewrite
                 UNION ALL SELECT tableoid, oid, adbin::text FROM pg_attrdef
