@@ -156,7 +156,7 @@ final class FunctionCallAnalyzer {
         var found = scope.analysis.functions.find(call, arguments, List.of());
         return switch (found) {
             case Found.Function(var procedure, var candidate)
-                    when procedure.kind() == RoutineKind.FUNCTION ->
+                    when procedure.kind() != RoutineKind.PROCEDURE ->
                     call(scope, resolve(scope, call, procedure, candidate, arguments), false);
             case Found.Conversion(int type) ->
                     scope.analysis.coercions.toType(
