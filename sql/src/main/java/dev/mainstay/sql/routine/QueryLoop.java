@@ -40,7 +40,8 @@ final class QueryLoop extends Loop {
             var columns = result.columns();
             if (columns == null) {
                 throw new SqlException(
-                        SqlState.SYNTAX_ERROR, "cannot open query as cursor: it gives no rows");
+                        SqlState.INVALID_CURSOR_DEFINITION,
+                        "cannot open " + result.tag() + " query as cursor");
             }
             while (flow == null) {
                 @Nullable Object @Nullable [] row;

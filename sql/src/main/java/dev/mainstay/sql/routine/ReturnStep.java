@@ -65,8 +65,7 @@ final class ReturnStep extends RoutineStep {
             var columns = result.columns();
             if (columns == null) {
                 throw new SqlException(
-                        SqlState.SYNTAX_ERROR,
-                        "cannot open INSERT query as cursor: it gives no rows");
+                        SqlState.SYNTAX_ERROR, result.tag() + " query does not return tuples");
             }
             frame.results.check(columns);
             var types = RowTypes.of(columns);

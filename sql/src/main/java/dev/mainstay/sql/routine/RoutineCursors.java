@@ -67,7 +67,10 @@ final class RoutineCursors {
                         name, new EmbeddedSql(query, statements.getFirst()), own, isScroll);
             }
         } catch (SqlException e) {
-            throw ErrorContext.ofStatement(e, query);
+            // PostgreSQL refuses a statement without rows before the statement is in the context.
+            throw e.state() == SqlState.INVALID_CURSOR_DEFINITION
+                    ? e
+                    : ErrorContext.ofStatement(e, query);
         }
         frame.set(variable, name);
     }

@@ -42,10 +42,15 @@ public interface RoutineHost {
     /// The result of a statement.
     ///
     /// @param columns null if the statement returns no rows; then `rows` serves only to count
+    /// @param tag the statement's command tag, without a count
     /// @param isCounted whether the statement is a query or changes rows
     /// @param isChange whether it changes rows; then it has finished, and `rows` is buffered
     record StatementResult(
-            @Nullable List<RowColumn> columns, Rows rows, boolean isCounted, boolean isChange) {}
+            String tag,
+            @Nullable List<RowColumn> columns,
+            Rows rows,
+            boolean isCounted,
+            boolean isChange) {}
 
     /// Makes earlier writes visible to what follows, unless the routine keeps its caller's
     /// snapshot.

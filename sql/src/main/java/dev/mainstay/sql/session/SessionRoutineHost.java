@@ -68,13 +68,23 @@ final class SessionRoutineHost implements RoutineHost {
         boolean isQuery = command.statement().stmt() instanceof SelectStmt;
         boolean isChange = running.isCounted() && !isQuery;
         if (running.columns() == null) {
-            return new StatementResult(null, running.rows(), running.isCounted(), isChange);
+            return new StatementResult(
+                    CommandTag.of(command.statement().stmt()),
+                    null,
+                    running.rows(),
+                    running.isCounted(),
+                    isChange);
         }
         var rows = running.rows();
         if (isLasting) {
             rows = new SuspendedQuery(rows, context, plan, !canEndTransaction());
         }
-        return new StatementResult(ready.columns, rows, running.isCounted(), isChange);
+        return new StatementResult(
+                CommandTag.of(command.statement().stmt()),
+                ready.columns,
+                rows,
+                running.isCounted(),
+                isChange);
     }
 
     @Override

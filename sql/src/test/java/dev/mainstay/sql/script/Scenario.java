@@ -113,18 +113,24 @@ public final class Scenario implements AutoCloseable {
         private final Server.Connection connection;
         private CompletableFuture<String> answer = CompletableFuture.completedFuture("");
 
+        /// Such a session's wait ends by itself, so it would be seen only by chance.
+        private boolean hasLockTimeout;
+
         private Session(Server.Connection connection) {
             this.connection = connection;
         }
 
         private void send(String statement) {
+            if (statement.contains("set lock_timeout")) {
+                hasLockTimeout = !statement.contains("reset lock_timeout");
+            }
             answer = CompletableFuture.supplyAsync(() -> connection.ask(statement), thread);
         }
 
         /// Returns true once the answer is there, or false once the session waits for a lock.
         private boolean awaitAnswerOrBlock() {
             while (!answer.isDone()) {
-                if (connection.isBlocked()) {
+                if (!hasLockTimeout && connection.isBlocked()) {
                     return false;
                 }
                 Thread.onSpinWait();
