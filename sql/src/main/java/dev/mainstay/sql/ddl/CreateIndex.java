@@ -45,21 +45,7 @@ final class CreateIndex {
     /// @param mayDefer whether to add the index of a permanent table as not ready, without entries
     @Nullable Index run(IndexStmt statement, boolean mayDefer) {
         var method = usable(method(statement.accessMethod()));
-        var found = ddl.get(statement.relation());
-        if (!found.kind().isTable() && found.kind() != RelationKind.MATERIALIZED_VIEW) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE,
-                    "cannot create index on relation \"" + found.name() + "\"");
-        }
-        ddl.permissions().checkOwner(found);
-        ddl.permissions().checkCreate(found.relation().namespace());
-        var table = found.relation();
-        if (table.isPartitioned() && statement.concurrent()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "cannot create index on partitioned table \"%s\" concurrently"
-                            .formatted(table.name()));
-        }
+        var table = tableOf(statement);
         boolean isDeferred = mayDefer && table.session() == 0;
         if (isDeferred) {
             ddl.lockForSession(table);
@@ -106,6 +92,26 @@ final class CreateIndex {
             new PartitionDdl(ddl).invalidateNewIndexes(table);
         }
         return null;
+    }
+
+    /// Returns the table of the statement, if the user may index it in this way.
+    private Relation tableOf(IndexStmt statement) {
+        var found = ddl.get(statement.relation());
+        if (!found.kind().isTable() && found.kind() != RelationKind.MATERIALIZED_VIEW) {
+            throw new SqlException(
+                    SqlState.WRONG_OBJECT_TYPE,
+                    "cannot create index on relation \"" + found.name() + "\"");
+        }
+        ddl.permissions().checkOwner(found);
+        ddl.permissions().checkCreate(found.relation().namespace());
+        var table = found.relation();
+        if (table.isPartitioned() && statement.concurrent()) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "cannot create index on partitioned table \"%s\" concurrently"
+                            .formatted(table.name()));
+        }
+        return table;
     }
 
     /// Returns a new index without a name, and adds the references of its SQL to the table.

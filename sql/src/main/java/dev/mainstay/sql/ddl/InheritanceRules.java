@@ -64,16 +64,7 @@ final class InheritanceRules {
                         column != null && column.isNotNull(),
                         "column \"" + name + "\" is marked NOT NULL in parent table");
             }
-            case AlterTableCmd.DropExpression drop -> {
-                if (leavesChildren) {
-                    throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "ALTER TABLE / DROP EXPRESSION must be applied to child tables too");
-                }
-                refuseIf(
-                        isInherited(drop.name()),
-                        "cannot drop generation expression from inherited column");
-            }
+            case AlterTableCmd.DropExpression drop -> checkDropExpression(drop.name());
             case AlterTableCmd.AddConstraint(var constraint) -> checkAdd(constraint);
             case AlterTableCmd.DropConstraint drop when table.constraint(drop.name()) != null -> {
                 var constraint = constraint(drop.name());
@@ -103,6 +94,15 @@ final class InheritanceRules {
                     throw PartitionKeyDdl.noParameter(options.getFirst().defname());
             default -> {}
         }
+    }
+
+    private void checkDropExpression(String column) {
+        if (leavesChildren) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "ALTER TABLE / DROP EXPRESSION must be applied to child tables too");
+        }
+        refuseIf(isInherited(column), "cannot drop generation expression from inherited column");
     }
 
     private void checkAdd(TableElement.ColumnDef column) {

@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.PartitionKey;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -17,7 +18,6 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.TypeNames;
 import dev.mainstay.sql.type.Types;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -95,7 +95,7 @@ final class PartitionFunctions {
 
     /// Returns a table or index and those above it, or nothing if it has no part in partitioning.
     private static List<@Nullable Object> ancestors(CatalogView catalog, int oid) {
-        var found = new ArrayList<@Nullable Object>();
+        var found = new CheckedList<@Nullable Object>();
         var table = table(catalog, oid);
         if (table != null && (table.isPartitioned() || parent(table, oid) != 0)) {
             for (int one = oid; one != 0; one = parent(requireNonNull(table(catalog, one)), one)) {
@@ -106,7 +106,7 @@ final class PartitionFunctions {
     }
 
     private static List<@Nullable Object> tree(CatalogView catalog, int oid) {
-        var rows = new ArrayList<@Nullable Object>();
+        var rows = new CheckedList<@Nullable Object>();
         int depth = ancestors(catalog, oid).size();
         var types =
                 Stream.of(Oids.REGCLASS, Oids.REGCLASS, Oids.BOOL, Oids.INT4)
