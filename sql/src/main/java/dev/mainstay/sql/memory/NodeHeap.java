@@ -3,6 +3,7 @@ package dev.mainstay.sql.memory;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.statemachine.storage.RowCache;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,7 +29,7 @@ public final class NodeHeap {
             new NodeHeap(
                     ForcedCollection::usedBytes,
                     Runtime.getRuntime().maxMemory(),
-                    ForcedCollection::run);
+                    NodeHeap::collectWithCache);
 
     // `Interrupts` notices a full collection at once, but may miss a young one.
     static {
@@ -270,5 +271,13 @@ public final class NodeHeap {
         nextCollection = end + Math.clamp(PAUSE_MAX_NANOS, end - begin, PAUSE * (end - begin));
 
         noteShortage();
+    }
+
+    /// Collects garbage, and gives up the cached rows if that is not enough.
+    private static void collectWithCache(long usedMax) {
+        ForcedCollection.run(usedMax);
+        if (ForcedCollection.usedBytes() > usedMax && RowCache.releaseAll()) {
+            ForcedCollection.run(usedMax);
+        }
     }
 }

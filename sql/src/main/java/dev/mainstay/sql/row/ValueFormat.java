@@ -364,7 +364,7 @@ abstract class ValueFormat {
 
         @Override
         Object read(byte[] row, int from, int to) {
-            return readOwned(Arrays.copyOfRange(row, from, to));
+            return type.codec().load(row, from, to);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The operations of one type: text and binary input and output, comparison and hashing. Values are
@@ -24,6 +25,11 @@ public interface Codec {
     /// renamed.
     default byte[] store(Object value) {
         return encode(value);
+    }
+
+    /// Decodes what [#store] has written, from a part of an array that the result must not keep.
+    default Object load(byte[] row, int from, int to) {
+        return decode(Arrays.copyOfRange(row, from, to), -1);
     }
 
     /// Compares as the type's btree operators do. Equal values may differ in their text (`1.0` and

@@ -187,6 +187,39 @@ public final class NumericCodec implements Codec {
         };
     }
 
+    /// Decodes numbers of up to 18 digits without a copy or a `BigInteger`.
+    @Override
+    public Object load(byte[] row, int from, int to) {
+        int groups = shortAt(row, from);
+        int sign = shortAt(row, from + 4);
+        int scale = shortAt(row, from + 6);
+        int shift = (shortAt(row, from + 2) - groups + 1) * NumericScale.GROUP + scale;
+        boolean isSmall =
+                groups >= 0
+                        && shift > -NumericScale.GROUP
+                        && groups * NumericScale.GROUP + Math.max(shift, 0) < PowersOfTen.COUNT;
+        if (!isSmall || (sign != 0 && sign != NEGATIVE)) {
+            return Codec.super.load(row, from, to);
+        }
+        long unscaled = 0;
+        for (int at = from + 8; at < to; at += 2) {
+            unscaled = unscaled * 10_000 + shortAt(row, at);
+        }
+        // A division by a constant is a multiplication, and several times as fast.
+        unscaled =
+                switch (shift) {
+                    case -1 -> unscaled / 10;
+                    case -2 -> unscaled / 100;
+                    case -3 -> unscaled / 1000;
+                    default -> unscaled * PowersOfTen.POWERS[shift];
+                };
+        return Numeric.of(sign == 0 ? unscaled : -unscaled, scale);
+    }
+
+    private static int shortAt(byte[] bytes, int at) {
+        return (bytes[at] << 8) | (bytes[at + 1] & 0xFF);
+    }
+
     private static SqlException invalid(String part) {
         return new SqlException(
                 SqlState.INVALID_BINARY_REPRESENTATION,

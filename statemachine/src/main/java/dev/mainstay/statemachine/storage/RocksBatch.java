@@ -1,7 +1,7 @@
 package dev.mainstay.statemachine.storage;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A batch in RocksDB's own serialized form, so that it crosses to native code in one call instead
@@ -37,10 +37,10 @@ final class RocksBatch implements ByteBatch {
     private int count;
     private boolean isClosed;
 
-    /// Where in `buffer` the keys of [#forEachCurrentKey] begin and end.
-    private int[] currentKeys = new int[64];
+    /// Where in `buffer` the records of [ColumnFamily#CURRENT] begin.
+    private int[] currentRecords = new int[64];
 
-    private int currentKeyCount;
+    private int currentCount;
     private @Nullable Sorted sorted;
 
     /// The rows of [#putSorted], which are not part of the serialized form.
@@ -54,13 +54,7 @@ final class RocksBatch implements ByteBatch {
     public void put(ColumnFamily family, byte[] key, byte[] value) {
         begin(PUT, FAMILY_PUT, family, key.length + value.length);
         append(key);
-        if (family == ColumnFamily.CURRENT) {
-            if (currentKeyCount == currentKeys.length) {
-                currentKeys = Arrays.copyOf(currentKeys, 2 * currentKeyCount);
-            }
-            currentKeys[currentKeyCount++] = length - key.length;
-            currentKeys[currentKeyCount++] = length;
-        }
+
         append(value);
     }
 
@@ -108,9 +102,9 @@ final class RocksBatch implements ByteBatch {
         length = HEADER_BYTES;
         count = 0;
         sorted = null;
-        currentKeyCount = 0;
+        currentCount = 0;
         if (buffer.length > KEPT_BYTES_MAX) {
-            currentKeys = new int[64];
+            currentRecords = new int[64];
             buffer = new byte[4096];
         }
     }
@@ -126,11 +120,34 @@ final class RocksBatch implements ByteBatch {
         }
     }
 
-    /// Passes each key that the batch puts into [ColumnFamily#CURRENT], apart from [#sorted].
-    void forEachCurrentKey(Consumer<byte[]> consumer) {
-        for (int i = 0; i < currentKeyCount; i += 2) {
-            consumer.accept(Arrays.copyOfRange(buffer, currentKeys[i], currentKeys[i + 1]));
+    /// Receives a put or a deletion of keys from `first` to `last`.
+    interface ChangeConsumer {
+        void accept(byte[] first, byte[] last, boolean isPut);
+    }
+
+    /// Passes each change of [ColumnFamily#CURRENT], apart from [#sorted]. A range is passed with
+    /// its end, although that key stays.
+    void forEachCurrentChange(ChangeConsumer consumer) {
+        var records = ByteBuffer.wrap(buffer);
+        for (int i = 0; i < currentCount; i++) {
+            byte tag = records.position(currentRecords[i]).get();
+            var first = readBytes(records);
+            consumer.accept(first, tag == DELETE_RANGE ? readBytes(records) : first, tag == PUT);
         }
+    }
+
+    private static byte[] readBytes(ByteBuffer records) {
+        int size = 0;
+        byte part;
+        int shift = 0;
+        do {
+            part = records.get();
+            size |= (part & 0x7F) << shift;
+            shift += 7;
+        } while (part < 0);
+        var bytes = new byte[size];
+        records.get(bytes);
+        return bytes;
     }
 
     /// The batch as RocksDB reads it.
@@ -147,7 +164,12 @@ final class RocksBatch implements ByteBatch {
         reserve(Math.addExact(payload, RECORD_OVERHEAD_MAX));
         count++;
         int id = ids.of(family);
+        assert (id == 0) == (family == ColumnFamily.CURRENT) : family + " has the id " + id;
         if (id == 0) {
+            if (currentCount == currentRecords.length) {
+                currentRecords = Arrays.copyOf(currentRecords, 2 * currentCount);
+            }
+            currentRecords[currentCount++] = length;
             buffer[length++] = tag;
         } else {
             buffer[length++] = familyTag;

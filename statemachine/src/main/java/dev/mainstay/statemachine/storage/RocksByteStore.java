@@ -298,14 +298,21 @@ public final class RocksByteStore implements ByteStore {
         var gaps = database.emptyRanges;
         gaps.writeLock.lock();
         try {
-            if (!gaps.isEmpty()) {
-                batch.forEachCurrentKey(key -> gaps.cut(key, key));
+            var cache = database.rowCache;
+            if (!gaps.isEmpty() || !cache.isEmpty()) {
+                batch.forEachCurrentChange((first, last, isPut) -> {
+                    cache.remove(first, last);
+                    if (isPut) {
+                        gaps.cut(first, last);
+                    }
+                });
             }
             var sorted = batch.sorted();
             if (sorted == null) {
                 writeRecords(batch);
             } else {
                 gaps.cut(sorted.rows().firstKey(), sorted.rows().lastKey());
+                cache.remove(sorted.rows().firstKey(), sorted.rows().lastKey());
                 writeWithSorted(batch, sorted);
             }
         } finally {
@@ -396,6 +403,7 @@ public final class RocksByteStore implements ByteStore {
         gauges.put("running_flushes", one("rocksdb.num-running-flushes"));
         gauges.put("write_stopped", one("rocksdb.is-write-stopped"));
         gauges.put("cache_bytes", database.cacheBytes());
+        gauges.put("row_cache_bytes", database.rowCache.bytes());
         gauges.put("open_snapshots", snapshots.get());
     }
 

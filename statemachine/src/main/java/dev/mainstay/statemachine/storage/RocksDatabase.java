@@ -35,6 +35,7 @@ final class RocksDatabase {
 
     final DiskWaits waits = new DiskWaits(DiskWaits::fetchedBytes);
     final EmptyRanges emptyRanges = new EmptyRanges();
+    final RowCache rowCache;
     final ParallelReads parallelReads = new ParallelReads();
     final CompactionErrors compactionErrors = new CompactionErrors();
 
@@ -52,6 +53,7 @@ final class RocksDatabase {
         this.options = options;
         this.onFreed = onFreed;
         this.rocks = rocks;
+        rowCache = new RowCache(emptyRanges.writeLock, rocks::getLatestSequenceNumber);
         var handle = handles.iterator();
         this.handles = new PerFamily<>(_ -> handle.next());
         ids = new PerFamily<>(family -> handle(family).getID());
@@ -153,6 +155,7 @@ final class RocksDatabase {
 
     // Frees the native objects, each before the objects that it refers to.
     private void free() {
+        rowCache.close();
         parallelReads.close();
         newest.close();
         unlogged.close();

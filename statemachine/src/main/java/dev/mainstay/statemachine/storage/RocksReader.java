@@ -35,13 +35,23 @@ record RocksReader(
         lifetime.enter();
         long begun = System.nanoTime();
         try {
-            return database.rocks.get(database.handle(family), options, key);
+            var cached = family == ColumnFamily.CURRENT ? cachedRows(key) : null;
+            return cached != null
+                    ? cached.get(key)
+                    : database.rocks.get(database.handle(family), options, key);
         } catch (RocksDBException e) {
             throw RocksDatabase.failure("cannot read " + family, e);
         } finally {
             database.waits.add(System.nanoTime() - begun);
             lifetime.leave();
         }
+    }
+
+    private @Nullable PackedRows cachedRows(byte[] key) {
+        var page = database.rowCache.pageOf(key);
+        return page != null && (snapshot == null || page.since <= snapshot.getSequenceNumber())
+                ? page.rows()
+                : null;
     }
 
     @Override
@@ -122,9 +132,13 @@ record RocksReader(
     public ByteCursor scan(
             ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
         lifetime.enter();
-        return snapshot != null && family == ColumnFamily.CURRENT && to != null
-                ? new SkippingCursor(this, snapshot.getSequenceNumber(), from, to, descending)
-                : new RocksCursor(this, family, from, to, descending, false);
+        if (snapshot == null || family != ColumnFamily.CURRENT || to == null) {
+            return new RocksCursor(this, family, from, to, descending, false);
+        }
+        long sequence = snapshot.getSequenceNumber();
+        return descending
+                ? new SkippingCursor(this, sequence, from, to, true, lifetime::leave)
+                : new CachingCursor(this, sequence, from, to);
     }
 
     @Override

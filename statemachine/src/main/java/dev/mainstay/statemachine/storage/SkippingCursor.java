@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A cursor over a snapshot of [ColumnFamily#CURRENT] that jumps over [EmptyRanges], and finds new
 /// ones. It scans each part between two gaps with a [RocksCursor] of its own, which gives up at a
-/// long run of tombstones. Belongs to one thread, and is a user of its reader's lifetime.
+/// long run of tombstones. Belongs to one thread.
 final class SkippingCursor implements ByteCursor {
     /// So many tombstones and hidden versions in a row are worth a gap.
     private static final int SKIPS_MAX = 256;
@@ -24,6 +24,7 @@ final class SkippingCursor implements ByteCursor {
     private final EmptyRanges gaps;
     private final long sequence;
     private final boolean descending;
+    private final Runnable onClose;
 
     /// The keys that are left, apart from those of `part` up to `key`.
     private Range rest;
@@ -41,10 +42,17 @@ final class SkippingCursor implements ByteCursor {
     private int emptyParts;
     private boolean isClosed;
 
-    /// The caller has entered the reader's lifetime.
+    /// The caller stays in the reader's lifetime until `onClose` runs.
     ///
     /// @param sequence the sequence number of the reader's snapshot
-    SkippingCursor(RocksReader reader, long sequence, byte[] from, byte[] to, boolean descending) {
+    SkippingCursor(
+            RocksReader reader,
+            long sequence,
+            byte[] from,
+            byte[] to,
+            boolean descending,
+            Runnable onClose) {
+        this.onClose = onClose;
         this.reader = reader;
         this.sequence = sequence;
         this.descending = descending;
@@ -179,7 +187,7 @@ final class SkippingCursor implements ByteCursor {
         if (!isClosed) {
             isClosed = true;
             closePart();
-            reader.lifetime().leave();
+            onClose.run();
         }
     }
 }

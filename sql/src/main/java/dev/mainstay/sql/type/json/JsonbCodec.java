@@ -2,6 +2,7 @@ package dev.mainstay.sql.type.json;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Collator;
@@ -34,6 +35,12 @@ final class JsonbCodec implements Codec {
                     SqlState.INTERNAL_ERROR, "unsupported jsonb version number " + binary[0]);
         }
         return JsonReader.read(BinaryInput.text(binary, 1, binary.length - 1));
+    }
+
+    @Override
+    public Object load(byte[] row, int from, int to) {
+        var value = to - from < NodeHeap.LARGE ? StoredJsonReader.read(row, from + 1, to) : null;
+        return value != null ? value : Codec.super.load(row, from, to);
     }
 
     @Override

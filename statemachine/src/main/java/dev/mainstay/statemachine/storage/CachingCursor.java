@@ -1,0 +1,176 @@
+package dev.mainstay.statemachine.storage;
+
+import dev.mainstay.statemachine.storage.RowCache.Page;
+import org.jspecify.annotations.Nullable;
+
+/// An ascending cursor over a snapshot of [ColumnFamily#CURRENT] that reads the filled pages of the
+/// [RowCache], and the rest from RocksDB. It fills empty pages as it passes them, and reserves new
+/// ones once it has read enough to count as a long scan. Belongs to one thread, and is a user of
+/// its reader's lifetime.
+final class CachingCursor implements ByteCursor {
+    private static final byte[] NOTHING = {};
+
+    private final RocksReader reader;
+    private final RowCache cache;
+    private final long sequence;
+    private final byte[] to;
+
+    /// The end of the part that is being read, where the next part begins.
+    private byte[] partEnd;
+
+    /// The rows of a filled page, of which `row` is the current one and `rowEnd` the first that is
+    /// not wanted.
+    private @Nullable PackedRows packed;
+
+    private int row;
+    private int rowEnd;
+
+    /// The cursor of any other part, and its current row.
+    private @Nullable ByteCursor stored;
+
+    private byte[] key = NOTHING;
+    private byte @Nullable [] value;
+
+    /// The empty page that is being filled.
+    private @Nullable Page filling;
+
+    private PackedRows.@Nullable Builder builder;
+
+    /// Where the next page to reserve begins, if the part lies between pages.
+    private byte @Nullable [] unreserved;
+
+    /// The weight of the rows since the start of `filling` or since `unreserved`.
+    private long bytes;
+
+    private boolean isLong;
+    private boolean isClosed;
+
+    /// The caller has entered the reader's lifetime.
+    ///
+    /// @param sequence the sequence number of the reader's snapshot
+    CachingCursor(RocksReader reader, long sequence, byte[] from, byte[] to) {
+        this.reader = reader;
+        this.sequence = sequence;
+        this.to = to.clone();
+        cache = reader.database().rowCache;
+        partEnd = from.clone();
+    }
+
+    @Override
+    public boolean next() {
+        return (packed != null && ++row < rowEnd) || nextOutsidePage();
+    }
+
+    private boolean nextOutsidePage() {
+        if (isClosed) {
+            throw new IllegalStateException("the cursor is closed");
+        }
+        while (true) {
+            packed = null;
+            value = null;
+            if (stored != null) {
+                if (stored.next()) {
+                    take(stored.key(), stored.value());
+                    return true;
+                }
+                finishStored(stored);
+            }
+            if (!RowCache.isBefore(partEnd, to)) {
+                return false;
+            }
+            openPart(partEnd);
+            if (packed != null && row < rowEnd) {
+                return true;
+            }
+        }
+    }
+
+    private void openPart(byte[] from) {
+        bytes = 0;
+        var page = cache.pageOf(from);
+        if (page == null) {
+            unreserved = from;
+            partEnd = cache.nextPageOr(from, to);
+        } else {
+            boolean isLast = RowCache.isBefore(to, page.to);
+            boolean isFirst = RowCache.isBefore(page.from, from);
+            partEnd = isLast ? to : page.to;
+            isLong |= !isFirst && !isLast;
+            page.touch();
+            var rows = page.since <= sequence ? page.rows() : null;
+            if (rows != null) {
+                packed = rows;
+                row = isFirst ? rows.ceiling(from) : 0;
+                rowEnd = isLast ? rows.ceiling(to) : rows.size();
+                return;
+            }
+            filling = page.since <= sequence && !isFirst && !isLast ? page : null;
+            if (filling != null) {
+                builder = builder == null ? new PackedRows.Builder() : builder;
+                builder.clear();
+            }
+        }
+        stored = new SkippingCursor(reader, sequence, from, partEnd, false, () -> {});
+    }
+
+    private void take(byte[] newKey, byte[] newValue) {
+        key = newKey;
+        value = newValue;
+        if (unreserved != null && bytes >= RowCache.PAGE_BYTES) {
+            var end = newKey.clone();
+            cache.reserve(unreserved, end, bytes);
+            unreserved = end;
+            bytes = 0;
+            isLong = true;
+        } else if (filling != null && builder != null && !builder.add(newKey, newValue)) {
+            builder = null;
+        }
+        bytes += PackedRows.weight(newKey, newValue);
+    }
+
+    private void finishStored(ByteCursor finished) {
+        finished.close();
+        stored = null;
+        if (filling != null) {
+            cache.fill(filling, builder, bytes);
+        } else if (unreserved != null && isLong) {
+            cache.reserve(unreserved, partEnd, bytes);
+        }
+        filling = null;
+        unreserved = null;
+    }
+
+    @Override
+    public byte[] key() {
+        if (packed != null) {
+            return packed.key(row);
+        }
+        storedValue();
+        return key;
+    }
+
+    @Override
+    public byte[] value() {
+        return packed != null ? packed.value(row) : storedValue();
+    }
+
+    private byte[] storedValue() {
+        if (value == null) {
+            throw new IllegalStateException("the cursor is not at an entry");
+        }
+        return value;
+    }
+
+    @Override
+    public void close() {
+        if (!isClosed) {
+            isClosed = true;
+            packed = null;
+            value = null;
+            if (stored != null) {
+                stored.close();
+            }
+            reader.lifetime().leave();
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package dev.mainstay.statemachine.storage;
+
+import static dev.mainstay.statemachine.storage.Bytes.bytes;
+import static dev.mainstay.statemachine.storage.ColumnFamily.CURRENT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.PerfLevel;
+
+/// Repeated scans read from the heap, and every reader still sees the rows of its own snapshot.
+final class RowCacheTest {
+    private static final int ROWS = 2_000;
+    private static final String FILLER = "x".repeat(300);
+
+    @TempDir Path directory;
+    private RocksByteStore store;
+    private final NavigableMap<String, String> rows = new TreeMap<>();
+
+    private record Past(ByteSnapshot snapshot, NavigableMap<String, String> rows) {}
+
+    @BeforeEach
+    void open() {
+        store = RocksByteStore.open(directory, RocksSettings.DEFAULT).ingestingEverything();
+        put(0, ROWS, FILLER);
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    private static String key(int number) {
+        return Integer.toString(1_000_000 + number);
+    }
+
+    private void put(int from, int to, String value) {
+        try (var batch = store.newBatch()) {
+            for (int number = from; number < to; number++) {
+                batch.put(CURRENT, bytes(key(number)), bytes(value));
+                rows.put(key(number), value);
+            }
+            store.write(batch);
+        }
+    }
+
+    private void delete(int from, int to) {
+        try (var batch = store.newBatch()) {
+            if (to == from + 1) {
+                batch.delete(CURRENT, bytes(key(from)));
+            } else {
+                batch.deleteRange(CURRENT, bytes(key(from)), bytes(key(to)));
+            }
+            store.write(batch);
+        }
+        rows.subMap(key(from), key(to)).clear();
+    }
+
+    private static NavigableMap<String, String> scan(ByteReader reader, String from, String to) {
+        var found = new TreeMap<String, String>();
+        try (var cursor = reader.scan(CURRENT, bytes(from), bytes(to), false)) {
+            while (cursor.next()) {
+                var key = new String(cursor.key(), UTF_8);
+                assertThat(found.ceilingKey(key)).isNull();
+                found.put(key, new String(cursor.value(), UTF_8));
+            }
+        }
+        return found;
+    }
+
+    private NavigableMap<String, String> scan() {
+        try (var snapshot = store.openSnapshot()) {
+            return scan(snapshot, "1", "2");
+        }
+    }
+
+    /// Scans all rows, and returns how many of them came from RocksDB.
+    private long rowsFromRocksDb() {
+        var rocks = store.database().rocks;
+        rocks.setPerfLevel(PerfLevel.ENABLE_COUNT);
+        try {
+            long before = rocks.getPerfContext().getNextOnMemtableCount();
+            assertThat(scan()).isEqualTo(rows);
+            return rocks.getPerfContext().getNextOnMemtableCount() - before;
+        } finally {
+            rocks.setPerfLevel(PerfLevel.DISABLE);
+        }
+    }
+
+    @Test
+    void theThirdScan_readsFromRocksDb_onlyThePagesThatWereWritten() {
+        assertThat(rowsFromRocksDb()).isGreaterThanOrEqualTo(ROWS);
+        assertThat(rowsFromRocksDb()).isGreaterThanOrEqualTo(ROWS);
+        assertThat(rowsFromRocksDb()).isZero();
+        put(700, 701, "new");
+        assertThat(rowsFromRocksDb()).isBetween(1L, ROWS / 10L);
+        assertThat(rowsFromRocksDb()).isBetween(1L, ROWS / 10L);
+        assertThat(rowsFromRocksDb()).isZero();
+    }
+
+    @Test
+    void aShortScan_reservesNothing() {
+        try (var snapshot = store.openSnapshot()) {
+            assertThat(scan(snapshot, key(10), key(50))).hasSize(40);
+        }
+        assertThat(store.gauges()).containsEntry("row_cache_bytes", 0L);
+    }
+
+    @Test
+    void ingestedRows_replaceTheirPage() {
+        scan();
+        scan();
+        try (var batch = store.newBatch()) {
+            batch.putSorted(CURRENT, new Bytes.Rows(List.of(key(ROWS + 5)), bytes("v")));
+            store.write(batch);
+        }
+        assertThat(scan()).hasSize(ROWS + 1);
+    }
+
+    @Test
+    void everySnapshot_seesItsOwnRows_inScansAndByKey() {
+        var random = new SplittableRandom(41);
+        var pasts = new ArrayDeque<Past>();
+        for (int round = 0; round < 400; round++) {
+            int at = random.nextInt(ROWS);
+            switch (random.nextInt(8)) {
+                case 0 -> delete(at, at + 1);
+                case 1 -> delete(at, at + 2 + random.nextInt(200));
+                case 2 -> put(at, at + random.nextInt(300), FILLER + round);
+                case 3 -> put(at, at + 1, "y".repeat(random.nextInt(80_000)));
+                default -> put(at, at + 1, "v" + round);
+            }
+            pasts.add(new Past(store.openSnapshot(), new TreeMap<>(rows)));
+            for (var past : List.of(pasts.getFirst(), pasts.getLast(), pasts.getLast())) {
+                var low = random.nextBoolean() ? "1" : key(random.nextInt(ROWS / 2));
+                var high = random.nextBoolean() ? "2" : key(ROWS / 2 + random.nextInt(ROWS));
+                assertThat(scan(past.snapshot, low, high)).isEqualTo(past.rows.subMap(low, high));
+                var expected = past.rows.get(key(at));
+                assertThat(past.snapshot.get(CURRENT, bytes(key(at))))
+                        .isEqualTo(expected == null ? null : bytes(expected));
+            }
+            if (pasts.size() > 5) {
+                pasts.remove().snapshot.close();
+            }
+        }
+        pasts.forEach(past -> past.snapshot.close());
+    }
+
+    /// The writer moves one mark from row to row, in atomic batches.
+    @Test
+    void aScanBesideAWriter_seesEachBatchWholeOrNotAtAll() {
+        put(0, 1, "mark");
+        var writer =
+                CompletableFuture.runAsync(() -> {
+                    for (int step = 0; step < 1_500; step++) {
+                        moveMark(step);
+                    }
+                });
+        for (int round = 0; !writer.isDone() || round < 20; round++) {
+            assertThat(scan().values()).hasSize(ROWS).containsOnlyOnce("mark");
+        }
+        writer.join();
+    }
+
+    private void moveMark(int step) {
+        try (var batch = store.newBatch()) {
+            batch.put(CURRENT, bytes(key(step * 701 % ROWS)), bytes(FILLER));
+            batch.put(CURRENT, bytes(key((step + 1) * 701 % ROWS)), bytes("mark"));
+            store.write(batch);
+        }
+        if (step % 10 == 0) {
+            scan();
+        }
+    }
+}
