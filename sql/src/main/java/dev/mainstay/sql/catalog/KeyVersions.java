@@ -23,7 +23,12 @@ public final class KeyVersions {
     private KeyVersions() {}
 
     public static boolean isOutdated(Index index, CatalogView catalog) {
-        return index.parts().stream().anyMatch(part -> isOutdated(part, catalog));
+        for (var part : index.parts()) {
+            if (isOutdated(part, catalog)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Returns whether the keys have a faulty form, or were computed by another version of ICU.

@@ -31,6 +31,13 @@ public final class StatementMemory {
         return work;
     }
 
+    /// Returns what a hash table may hold. PostgreSQL allows twice `work_mem`, and rows are about
+    /// twice as large here. So a table that fits there fits here, as long as that takes a small
+    /// part of the heap.
+    public long hashWork() {
+        return Math.max(2 * work, Math.min(4 * work, ceiling / 4));
+    }
+
     public void reserve(long bytes) {
         if (reserved.bytes() + bytes > ceiling) {
             throw new SqlException(SqlState.OUT_OF_MEMORY, "out of memory")

@@ -8,6 +8,7 @@
 /// - RocksDB: [RocksByteStore] and the other `Rocks…` classes, [NativeLifetime], [PerFamily],
 ///   [CompactionErrors], [CompactionDebt].
 /// - Scans over tombstones: [EmptyRanges], [SkippingCursor].
+/// - Rows on the heap: [RowCache], [PackedRows], [CachingCursor].
 /// - Many keys in order: [AscendingLookup].
 /// - Read-ahead: [DiskWaits], [ParallelReads].
 /// - In memory, for tests: [MemoryByteStore], [MemoryState], [MemoryImage], [SortedBytes].

@@ -43,7 +43,7 @@ final class HashGroups {
         this.shape = shape;
         this.level = level;
         steps = shape.steps(set);
-        limit = shape.execution.memory().work() * 2;
+        limit = shape.execution.memory().hashWork();
         area = new WorkArea(limit);
         compared = set.stream().filter(i -> shape.equalities[i] != null).mapToInt(i -> i).toArray();
         dependent =

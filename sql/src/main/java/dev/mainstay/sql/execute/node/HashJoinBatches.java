@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// in files of the same number, and each pair of files is a batch.
 final class HashJoinBatches {
 
-    /// The multiple of `work_mem` that the table may take, like PostgreSQL's `hash_mem_multiplier`.
-    private static final int SHARES_OF_WORK = 2;
-
     /// A batch that waits for its turn. A null file is empty.
     private record Batch(@Nullable SpillFile left, @Nullable SpillFile right, int level) {}
 
@@ -114,7 +111,7 @@ final class HashJoinBatches {
             } else if (isNullAware) {
                 nullKeys.add(key);
             }
-            if (table.bytes() > execution.memory().work() * SHARES_OF_WORK) {
+            if (table.bytes() > execution.memory().hashWork()) {
                 if (level < HashPartitions.MAX_LEVEL && !isNullAware) {
                     split(rows, level);
                     return false;

@@ -71,7 +71,7 @@ final class SetOpRows implements Rows {
     }
 
     private boolean isFull() {
-        return table.bytes() > execution.memory().work() * 2 && level < HashPartitions.MAX_LEVEL;
+        return table.bytes() > execution.memory().hashWork() && level < HashPartitions.MAX_LEVEL;
     }
 
     private void count(@Nullable Object[] row, long times) {

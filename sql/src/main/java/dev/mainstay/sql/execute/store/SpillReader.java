@@ -2,6 +2,7 @@ package dev.mainstay.sql.execute.store;
 
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Interval;
+import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgMultirange;
 import dev.mainstay.sql.type.PgRange;
@@ -51,6 +52,7 @@ final class SpillReader {
             case SpillTag.LONG -> signed();
             case SpillTag.FLOAT -> Float.intBitsToFloat((int) signed());
             case SpillTag.DOUBLE -> Double.longBitsToDouble(fixed());
+            case SpillTag.SMALL_NUMERIC -> Numeric.of(signed(), (int) number());
             case SpillTag.TEXT -> text();
             case SpillTag.BYTES -> Bytes.wrap(array());
             case SpillTag.RAW -> array();

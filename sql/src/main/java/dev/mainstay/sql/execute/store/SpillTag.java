@@ -30,5 +30,8 @@ final class SpillTag {
     static final int RANGE = 19;
     static final int MULTIRANGE = 20;
 
+    /// A numeric whose digits fit a `long`, and its scale.
+    static final int SMALL_NUMERIC = 21;
+
     private SpillTag() {}
 }

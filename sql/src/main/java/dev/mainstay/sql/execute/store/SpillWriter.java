@@ -3,6 +3,7 @@ package dev.mainstay.sql.execute.store;
 import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Interval;
+import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgMultirange;
 import dev.mainstay.sql.type.PgRange;
@@ -51,6 +52,10 @@ final class SpillWriter {
             case Long number -> signed(SpillTag.LONG, number);
             case Short number -> signed(SpillTag.SHORT, number);
             case String text -> array(SpillTag.TEXT, text.getBytes(StandardCharsets.UTF_8));
+            case Numeric number when number.isSmall() -> {
+                signed(SpillTag.SMALL_NUMERIC, number.smallValue());
+                number(number.scale());
+            }
             case Double number -> fixed(SpillTag.DOUBLE, Double.doubleToRawLongBits(number));
             case Float number -> signed(SpillTag.FLOAT, Float.floatToRawIntBits(number));
             case Bytes binary -> array(SpillTag.BYTES, binary.bytes());
