@@ -40,6 +40,7 @@ public final class CompareSql {
     private static final int WARMUP_CLIENTS = 16;
 
     private final Options options;
+    private final ReportQueries reports;
 
     /// For each load and client count, one pair of rates per round: PostgreSQL's, then Mainstay's.
     private final Map<String, List<double[]>> rates = new LinkedHashMap<>();
@@ -55,6 +56,7 @@ public final class CompareSql {
 
     private CompareSql(Options options) {
         this.options = options;
+        reports = new ReportQueries(options.number("scale") * SqlLoads.ROWS_PER_SCALE);
     }
 
     public static void main(String[] arguments) throws Exception {
@@ -67,6 +69,7 @@ public final class CompareSql {
             var primary = Map.of("PGHOST", "127.0.0.1", "PGPORT", "" + postgres.port(0));
             var sides = List.of(side(primary), side(hosts(mainstay)));
             var loads = loads();
+            var measurements = measurements(loads);
             for (var side : sides) {
                 var _ = side.initialize();
                 var _ = side.psql("CREATE TABLE job (id bigserial PRIMARY KEY, task text)");
@@ -76,8 +79,10 @@ public final class CompareSql {
                 for (var load : loads.values()) {
                     var _ = load.rate(side, WARMUP_CLIENTS, options.number("warmup"));
                 }
+                if (measurements.keySet().stream().anyMatch(name -> name.startsWith("query"))) {
+                    reports.prepare(side);
+                }
             }
-            var measurements = measurements(loads);
             for (int round = 1; round <= options.number("rounds"); round++) {
                 for (var measurement : measurements.entrySet()) {
                     var pair = new double[2];
@@ -144,6 +149,11 @@ public final class CompareSql {
                                         options.number("seconds")));
             }
         });
+        for (var query : ReportQueries.ALL) {
+            if (query.name().contains(options.text("loads"))) {
+                all.put(query.name(), side -> reports.rate(side, query));
+            }
+        }
         var bulk = new LinkedHashMap<String, Measurement>();
         bulk.put("bulk: pgbench -i", SqlLoads::initialize);
         bulk.put(

@@ -15,7 +15,7 @@ final class SqlLoads {
 
     private static final Pattern PGBENCH_RATE = Pattern.compile("tps = ([0-9.]+) \\(without");
     private static final Pattern SYSBENCH_RATE = Pattern.compile("transactions:.*\\(([0-9.]+) per");
-    private static final int ROWS_PER_SCALE = 100_000;
+    static final int ROWS_PER_SCALE = 100_000;
 
     private final Map<String, String> environment;
     private final int scale;
