@@ -31,7 +31,7 @@ sealed interface ScheduleVerdict {
         /// A transaction with one snapshot went on after another session had committed DDL.
         CATALOG_OF_SNAPSHOT,
 
-        /// Mainstay refused a unique key that was freed after the transaction's snapshot.
+        /// Mainstay refused a scan after the insert of a key that was freed after the snapshot.
         STRICTER_REUSE_OF_KEY,
         /// Mainstay failed a SERIALIZABLE transaction with 40001 where PostgreSQL did not.
         STRICTER_SERIALIZABLE,

@@ -292,7 +292,7 @@ final class TableWriter {
         while (true) {
             var owner = rowWithKey(keys, key);
             if (owner == null) {
-                if (transaction.writerLocks().lockIfAbsent(key)) {
+                if (transaction.writerLocks().lockIfAbsent(key, layout.table().oid())) {
                     return null;
                 }
                 continue;

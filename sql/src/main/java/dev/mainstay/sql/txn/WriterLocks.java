@@ -41,7 +41,9 @@ public final class WriterLocks {
 
     /// Locks a unique key in order to insert it. Returns false, without the lock, if another
     /// transaction has stored the key meanwhile.
-    public boolean lockIfAbsent(byte[] key) {
+    ///
+    /// @param table the oid of the key's table
+    public boolean lockIfAbsent(byte[] key, int table) {
         if (isOwn.test(key)) {
             return transaction.lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
         }
@@ -54,14 +56,20 @@ public final class WriterLocks {
             return false;
         }
         if (hasFixedSnapshot() && transaction.getCommitted(key) != null) {
-            // The transaction would have to see two rows with one key.
-            throw new SqlException(
-                            SqlState.T_R_SERIALIZATION_FAILURE,
-                            "could not serialize access because the key was freed by a concurrent"
-                                    + " transaction")
-                    .withHint("The transaction might succeed if retried.");
+            if (readSet.covers(key)) {
+                throw keyWasFreed();
+            }
+            transaction.tables().markKeyReused(table);
         }
         return true;
+    }
+
+    static SqlException keyWasFreed() {
+        return new SqlException(
+                        SqlState.T_R_SERIALIZATION_FAILURE,
+                        "could not serialize access because the key was freed by a concurrent"
+                                + " transaction")
+                .withHint("The transaction might succeed if retried.");
     }
 
     /// Locks an index entry, however often the entry has changed since the snapshot. Returns false
