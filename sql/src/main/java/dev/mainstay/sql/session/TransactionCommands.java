@@ -120,7 +120,7 @@ final class TransactionCommands {
         throw new SqlException(
                         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                         "prepared transactions are disabled")
-                .withHint("Mainstay has no two-phase commit. Use COMMIT.");
+                .withHint("Set max_prepared_transactions to a nonzero value.");
     }
 
     private void checkBlock(String what) {
