@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.node.Executor;
+import dev.mainstay.sql.execute.parallel.ParallelPlanner;
 import dev.mainstay.sql.plan.explain.Explain;
 import dev.mainstay.sql.plan.explain.ExplainOptions;
 import dev.mainstay.sql.plan.tree.Plan;
@@ -12,6 +13,7 @@ import dev.mainstay.sql.setting.Setting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -24,7 +26,7 @@ final class ExplainRun {
     private static final Pattern OF_PLANNER =
             Pattern.compile(
                     "enable_.*|geqo.*|jit_.*_cost|cpu_.*|.*_page_cost|.*_collapse_limit|.*parallel_(?!maintenance).*|.*_io_concurrency"
-                        + "|constraint_exclusion|cursor_tuple_fraction|effective_cache_size|hash_mem_multiplier|jit|plan_cache_mode|recursive_worktable_factor|search_path|temp_buffers|work_mem");
+                            + "|constraint_exclusion|cursor_tuple_fraction|effective_cache_size|hash_mem_multiplier|jit|plan_cache_mode|recursive_worktable_factor|search_path|temp_buffers|work_mem");
 
     private final StatementContext work;
     private ExplainOptions options = ExplainOptions.DEFAULT;
@@ -50,12 +52,15 @@ final class ExplainRun {
         var plan = planner.apply(prepared);
         double planning = millisSince(start - prepared.planningNanos());
         if (!options.isAnalyze()) {
-            return Explain.lines(
-                    plan,
-                    work.env().catalog(),
-                    options,
-                    null,
-                    new Explain.Summary(settings(), planning, List.of(), 0));
+            try (var execution = executions.get()) {
+                return Explain.lines(
+                        plan,
+                        work.env().catalog(),
+                        options,
+                        null,
+                        step -> ParallelPlanner.plan(step, execution),
+                        new Explain.Summary(settings(), planning, List.of(), 0));
+            }
         }
         start = System.nanoTime();
         try (var execution = executions.get()) {
@@ -78,6 +83,7 @@ final class ExplainRun {
                     work.env().catalog(),
                     options,
                     step -> StepMeasurements.of(execution.statistics(step)),
+                    step -> Objects.requireNonNull(execution.statistics(step)).gather,
                     new Explain.Summary(settings(), planning, times, running));
         }
     }

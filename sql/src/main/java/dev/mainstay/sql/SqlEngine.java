@@ -34,6 +34,8 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.execute.node.Executor;
+import dev.mainstay.sql.execute.node.RangeSteps;
+import dev.mainstay.sql.execute.parallel.RangeServer;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.memory.HeapUser;
@@ -50,6 +52,7 @@ import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.service.Publishers;
+import dev.mainstay.sql.service.ScanHelpers;
 import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.session.Engine;
 import dev.mainstay.sql.session.Engine.Prepared;
@@ -90,6 +93,7 @@ public final class SqlEngine implements Engine {
     private final TransactionManager transactions;
     private final Cluster cluster;
     private final Publishers publishers;
+    private final ScanHelpers scanHelpers;
     private final StoredTables tables;
     private final SequenceAllocator sequences;
     private final TableChanges changes;
@@ -100,11 +104,16 @@ public final class SqlEngine implements Engine {
     private final PlanCache plans = new PlanCache();
 
     public SqlEngine(TransactionManager transactions, Cluster cluster) {
-        this(transactions, cluster, Publishers.NONE);
+        this(transactions, cluster, Publishers.NONE, ScanHelpers.NONE);
     }
 
-    public SqlEngine(TransactionManager transactions, Cluster cluster, Publishers publishers) {
+    public SqlEngine(
+            TransactionManager transactions,
+            Cluster cluster,
+            Publishers publishers,
+            ScanHelpers scanHelpers) {
         this.publishers = publishers;
+        this.scanHelpers = scanHelpers;
         this.transactions = transactions;
         this.cluster = cluster;
         this.tables = new StoredTables(transactions);
@@ -128,6 +137,12 @@ public final class SqlEngine implements Engine {
         return sequences.serve(question);
     }
 
+    /// Creates the server of other nodes' parallel scans.
+    public RangeServer rangeServer(Sessions sessions) {
+        return new RangeServer(
+                transactions.store(), tables, sessions::currentCatalog, RangeSteps::new);
+    }
+
     @Override
     public EngineServices services(Env env, int databaseOid) {
         var analyzer = new DescriptorAnalyzer(env, tables);
@@ -135,6 +150,7 @@ public final class SqlEngine implements Engine {
         return new EngineServices(
                 cluster,
                 publishers,
+                scanHelpers,
                 analyzer,
                 analyzer,
                 display,

@@ -40,6 +40,15 @@ final class StepMeasurements {
                     "Sort Method",
                     actual.sortMethod + "  " + place + ": " + actual.kilobytes + "kB");
         }
+        if (actual.gather != null) {
+            notes.put("Workers Launched", Integer.toString(actual.workers));
+        }
+        if (actual.gather != null && !actual.gather.nodes().isEmpty()) {
+            notes.put("Ranges from Other Nodes", Integer.toString(actual.remoteRanges));
+        }
+        if (actual.serialRanges > 0) {
+            notes.put("Ranges Read Serially", Integer.toString(actual.serialRanges));
+        }
         if (actual.removedByJoinFilter > 0) {
             notes.put(
                     "Rows Removed by Join Filter",

@@ -1,18 +1,23 @@
 package dev.mainstay.sql;
 
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.execute.parallel.RangeServer;
 import dev.mainstay.sql.script.Server;
 import dev.mainstay.sql.service.OneNodeCluster;
+import dev.mainstay.sql.service.Publishers;
+import dev.mainstay.sql.service.ScanHelpers;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
+import java.sql.Connection;
 
 /// The whole engine over a store in memory, for scripts to run on.
 public final class MemoryServer implements Server {
 
     private static final int MAX_SESSIONS = 10;
 
+    private final SqlEngine engine;
     private final Sessions sessions;
 
     MemoryServer() {
@@ -20,8 +25,16 @@ public final class MemoryServer implements Server {
     }
 
     public MemoryServer(TransactionManager transactions) {
-        var engine = new SqlEngine(transactions, new OneNodeCluster());
+        this(transactions, ScanHelpers.NONE);
+    }
+
+    MemoryServer(TransactionManager transactions, ScanHelpers helpers) {
+        engine = new SqlEngine(transactions, new OneNodeCluster(), Publishers.NONE, helpers);
         sessions = new Sessions(transactions, new CatalogStore(), engine, 0, MAX_SESSIONS);
+    }
+
+    RangeServer rangeServer() {
+        return engine.rangeServer(sessions);
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.service.Publishers;
+import dev.mainstay.sql.service.ScanHelpers;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
@@ -48,7 +49,11 @@ class SubscriptionSessionTest {
             new Sessions(
                     transactions,
                     new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster(), new FakePublisher()),
+                    new SqlEngine(
+                            transactions,
+                            new OneNodeCluster(),
+                            new FakePublisher(),
+                            ScanHelpers.NONE),
                     0,
                     10);
     private final TextClient client = new TextClient();

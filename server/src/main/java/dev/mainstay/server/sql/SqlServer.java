@@ -32,6 +32,7 @@ import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.spill.TempFile;
@@ -183,13 +184,12 @@ public final class SqlServer implements AutoCloseable {
         cluster.setHbaRules(() -> HbaFileRules.of(rules));
         cluster.setNodeSettings(config.asPostgresSettings());
         cluster.setJoinOptions(() -> ConfiguredTls.joinOptions(config));
-        var engine = new SqlEngine(transactions, cluster, new JdbcPublishers());
+        var engine = engine(gateway, dependencies.link, transactions, cluster);
         int number = CancelForwarder.number(identity.member());
         var catalogs = new CatalogStore(identity.member().name());
         var sessions = new Sessions(transactions, catalogs, engine, number, SESSIONS_MAX);
-        var answers =
-                cluster.requestHandler(
-                        store.replay(), dependencies.isCopying, sessions::serveRequest);
+        var requests = ScanRangeCalls.handler(engine, sessions);
+        var answers = cluster.requestHandler(store.replay(), dependencies.isCopying, requests);
         dependencies.remoteSessions.open(
                 service(gateway, dependencies, store, transactions, engine, answers));
         cluster.setTransport((member, question) ->
@@ -215,6 +215,12 @@ public final class SqlServer implements AutoCloseable {
                 port,
                 leaderWait,
                 rules);
+    }
+
+    private static SqlEngine engine(
+            Gateway gateway, LeaderLink link, TransactionManager transactions, Cluster cluster) {
+        return new SqlEngine(
+                transactions, cluster, new JdbcPublishers(), new ScanRangeCalls(gateway, link));
     }
 
     private static LeaderWait leaderWait(

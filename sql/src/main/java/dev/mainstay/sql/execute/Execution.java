@@ -10,6 +10,7 @@ import dev.mainstay.sql.function.TriggerCalls;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.WriteCounts;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -75,10 +77,45 @@ public final class Execution implements AutoCloseable {
 
     /// Called once by the executor, before any step is opened.
     public void begin(Plan.Statement statement, Opener opener) {
-        this.opener = opener;
         subPlans = statement.subPlans();
-        parameters = new @Nullable Object[statement.parameters()];
-        stamps = new long[statement.parameters()];
+        begin(statement.parameters(), opener);
+    }
+
+    /// Like [#begin(Plan.Statement, Opener)], for a part of a plan that has no subqueries.
+    public void begin(int parameterCount, Opener opener) {
+        this.opener = opener;
+        parameters = new @Nullable Object[parameterCount];
+        stamps = new long[parameterCount];
+    }
+
+    /// Returns an execution with the same arguments and no transaction, for one range of a parallel
+    /// scan. It shares nothing that changes with this one, so another thread may take it over.
+    public Execution fork(
+            Env rangeEnv,
+            TableAccess rangeTables,
+            StatementMemory rangeMemory,
+            Opener rangeOpener) {
+        var fork = new Execution(rangeEnv, null, rangeTables, arguments.clone(), rangeMemory);
+        fork.begin(parameters.length, rangeOpener);
+        fork.actuals = actuals == null ? null : new IdentityHashMap<>();
+        return fork;
+    }
+
+    /// Adds the measurements of a [#fork] that has ended.
+    public void addStatistics(Execution fork) {
+        if (fork.actuals != null) {
+            fork.actuals.forEach(
+                    (plan, actual) -> Objects.requireNonNull(statistics(plan)).add(actual));
+        }
+    }
+
+    public int parameterCount() {
+        return parameters.length;
+    }
+
+    /// Returns the counters of the transaction's writes.
+    public WriteCounts written() {
+        return transaction == null ? new WriteCounts() : transaction.written;
     }
 
     /// Creates the node of a step, without running it. The caller closes it.

@@ -67,4 +67,9 @@ public final class StatementMemory {
             default -> number * KILOBYTE;
         };
     }
+
+    /// Returns a budget for one of `count` threads that work for this statement.
+    public StatementMemory share(int count) {
+        return new StatementMemory(work, ceiling / count);
+    }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute;
 
+import dev.mainstay.sql.plan.tree.Gather;
 import org.jspecify.annotations.Nullable;
 
 /// The measurements of one step for EXPLAIN ANALYZE, summed over its loops. Times include those of
@@ -29,4 +30,24 @@ public final class StepStatistics {
 
     public boolean isOnDisk;
     public long kilobytes;
+
+    /// For the step above a parallel scan: its plan, the workers that it got, and the ranges that other
+    /// nodes have computed.
+    public @Nullable Gather gather;
+
+    public int workers;
+    public int remoteRanges;
+
+    /// The ranges that the session has read as a serial plan would; 1 if the scan was not divided.
+    public int serialRanges;
+
+    /// Adds the rows and times of the same step in one range of a parallel scan.
+    void add(StepStatistics other) {
+        loops += other.loops;
+        rows += other.rows;
+        startupNanos += other.startupNanos;
+        totalNanos += other.totalNanos;
+        removedByFilter += other.removedByFilter;
+        removedByJoinFilter += other.removedByJoinFilter;
+    }
 }

@@ -1,6 +1,9 @@
 package dev.mainstay.sql.execute;
 
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.txn.PastState;
+import dev.mainstay.statemachine.mvcc.KeyRange;
+import java.util.List;
 
 /// Creates the executor nodes that scan, lock and write stored tables; `table.StoredTables`
 /// implements it. Those nodes call back into the executor: they open their inputs with
@@ -38,4 +41,23 @@ public interface TableAccess {
     Rows lock(Plan.LockRows plan, Execution execution);
 
     Rows modify(Plan.Modify plan, Execution execution);
+
+    /// Returns whether a scan would read only committed rows of the statement's snapshot, and add
+    /// nothing to the read set. Other threads can then read the same rows through [#at].
+    default boolean isShareable(Plan scan, Execution execution) {
+        return false;
+    }
+
+    /// Takes the locks of a shareable scan, and divides its keys into at most `count` ranges in
+    /// key order. Returns none if the keys are not one range.
+    default List<KeyRange> split(Plan scan, int count, Execution execution) {
+        throw new AssertionError("no tables here");
+    }
+
+    /// Returns the tables of a database as they are in a committed state, for reading on any thread.
+    ///
+    /// @param divided the scan that reads only `range`
+    default TableAccess at(PastState state, int database, Plan divided, KeyRange range) {
+        throw new AssertionError("no tables here");
+    }
 }

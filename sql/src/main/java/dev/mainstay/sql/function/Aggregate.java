@@ -2,7 +2,7 @@ package dev.mainstay.sql.function;
 
 import org.jspecify.annotations.Nullable;
 
-/// An aggregate function: it creates the [State] of one group. Merging and spilling are left to the
+/// An aggregate function: it creates the [State] of one group. Spilling is left to the
 /// executor, which adds values in any order unless the call has an ORDER BY.
 @FunctionalInterface
 public interface Aggregate {
@@ -37,5 +37,16 @@ public interface Aggregate {
         default long bytes() {
             return 64;
         }
+    }
+
+    /// A state that can be computed in parts. Combining the parts in the order of their rows gives
+    /// exactly the state that adding all rows gives, so a sum of floats is none.
+    interface Combinable extends State {
+
+        /// Returns the state as SQL values, which may be spilled or sent to another node.
+        @Nullable Object[] partial();
+
+        /// Adds the rows of another state, which come after the rows of this one.
+        void combine(@Nullable Object[] partial);
     }
 }

@@ -62,7 +62,9 @@ record JsonbTokenizer(boolean hasKeys) implements Tokenizer {
 
     private void tokens(Json value, Place place, Consumer<byte[]> to) {
         Interrupts.check();
-        if (value instanceof Json.Members(var keys, var values)) {
+        if (value instanceof Json.Members members) {
+            var keys = members.keys();
+            var values = members.values();
             for (int i = 0; i < keys.length; i++) {
                 if (hasKeys) {
                     to.accept(place.token(key(keys[i])));

@@ -110,7 +110,7 @@ public final class NodeHeap {
 
     /// Whether all sessions must wait for room. The heap is measured after each garbage collection,
     /// since at other times it is mostly filled by garbage.
-    boolean isShort() {
+    public boolean isShort() {
         Interrupts.afterCollection(this::noteShortage);
         return isShort;
     }

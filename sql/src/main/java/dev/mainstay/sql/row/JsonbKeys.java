@@ -30,7 +30,9 @@ final class JsonbKeys {
                     value(sink, element, collator);
                 }
             }
-            case Json.Members(var keys, var values) -> {
+            case Json.Members members -> {
+                var keys = members.keys();
+                var values = members.values();
                 sink.int1(6).int4(keys.length);
                 for (int i = 0; i < keys.length; i++) {
                     CollatedKeys.write(sink, keys[i], collator);

@@ -1,10 +1,11 @@
 package dev.mainstay.sql.service;
 
 /// The services that the engine and the node provide to one session. `SqlEngine` creates them; the
-/// [Cluster] and the [Publishers] come from the server.
+/// [Cluster], the [Publishers] and the [ScanHelpers] come from the server.
 public record EngineServices(
         Cluster cluster,
         Publishers publishers,
+        ScanHelpers scanHelpers,
         TableRules tableRules,
         DomainConstraints domainConstraints,
         StoredSqlDisplay storedSql,

@@ -9,6 +9,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.KeyCursor;
+import dev.mainstay.statemachine.storage.ByteReader.Span;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -157,6 +158,18 @@ final class IndexScan implements Rows {
     }
 
     private KeyCursor open(byte[] prefix) {
+        var span = span(prefix);
+        return source.scan(span.from(), span.to(), plan.isBackward());
+    }
+
+    /// Returns the keys of the only cursor that the scan would open, or null if it has none or several.
+    @Nullable Span onlySpan() {
+        seeks.start();
+        var prefix = seeks.next();
+        return prefix == null || seeks.areWholeKeys() || seeks.next() != null ? null : span(prefix);
+    }
+
+    private Span span(byte[] prefix) {
         var range = seeks.range();
         var begin =
                 range == null
@@ -166,7 +179,7 @@ final class IndexScan implements Rows {
                 range == null
                         ? IndexKeys.endOfPrefix(prefix)
                         : new KeyBuilder().raw(prefix).raw(range.end()).toByteArray();
-        return source.scan(begin, end, plan.isBackward());
+        return new Span(begin, end);
     }
 
     @Override

@@ -218,7 +218,7 @@ public final class RowSampler {
     }
 
     /// Returns a key about halfway between two keys: above `first`, and at most `last`.
-    private static byte[] middle(byte[] first, byte[] last) {
+    static byte[] middle(byte[] first, byte[] last) {
         int common = Arrays.mismatch(first, last);
         int length = common + Long.BYTES;
         var low = new BigInteger(1, Arrays.copyOfRange(first, common, length));

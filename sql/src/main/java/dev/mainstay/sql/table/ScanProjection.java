@@ -26,6 +26,8 @@ final class ScanProjection {
     private static final int XMAX = -4;
     private static final int TABLE = -6;
 
+    private static final byte[] NO_KEY = {};
+
     private final TableLayout layout;
 
     private final RowFormat codec;
@@ -33,6 +35,9 @@ final class ScanProjection {
 
     /// True if so many columns are wanted that decoding all of them is cheaper.
     private final boolean isWide;
+
+    /// True if neither the key, nor the revision, nor the end of a row is needed.
+    private final boolean readsOnlyColumns;
 
     private final @Nullable Object[] all;
     private final @Nullable Object[] output;
@@ -48,10 +53,15 @@ final class ScanProjection {
         chunks = source.chunks();
         isFiltered = column -> filter != null && LargeValues.uses(filter, 0, column);
         layout = source.layout();
+        boolean hasSystemColumn = false;
         for (int column : columns) {
-            checkAllowed(column, source.transaction());
+            hasSystemColumn |= column < WHOLE;
+            if (column == TidLookup.CTID) {
+                checkAllowed(column, source.transaction());
+            }
         }
         codec = source.format();
+        readsOnlyColumns = codec instanceof RowCodec && !hasSystemColumn;
         this.columns = columns;
         isWide = columns.length > 4;
         all = new @Nullable Object[isWide ? codec.columns() : 0];
@@ -61,7 +71,9 @@ final class ScanProjection {
     /// Decodes the cursor's row. The returned array is reused for the next row. Large values are
     /// read only if the filter needs them.
     @Nullable Object[] of(KeyCursor row) {
-        return of(row.key(), row.value(), row.valueOffset(), row.revision());
+        return readsOnlyColumns
+                ? of(NO_KEY, row.sharedBytes(), row.sharedOffset(), 0)
+                : of(row.key(), row.value(), row.valueOffset(), row.revision());
     }
 
     @Nullable Object[] of(byte[] key, StoredRow row) {

@@ -7,12 +7,14 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.row.LargeValueSink;
 import dev.mainstay.sql.row.RowFormat;
+import dev.mainstay.sql.txn.CommittedCursor;
 import dev.mainstay.sql.txn.DeadRanges;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.statemachine.mvcc.KeyRange;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
@@ -23,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class ScanSource {
 
     private final TableLayout layout;
-    private final Transaction transaction;
+
+    /// Null for a parallel scan, which reads only `past`.
+    private final @Nullable Transaction transaction;
+
     private final @Nullable PastState past;
 
     /// The layout under which the rows were written, if a column's type has changed since.
@@ -32,9 +37,12 @@ final class ScanSource {
     /// The columns that are read as text, because their types are gone or have changed.
     private final BitSet asText = new BitSet();
 
+    /// One range of a parallel scan, which replaces the bounds of the scan's only cursor; else null.
+    private @Nullable KeyRange range;
+
     private ScanSource(
             TableLayout layout,
-            Transaction transaction,
+            @Nullable Transaction transaction,
             @Nullable PastState past,
             @Nullable TableLayout written) {
         this.layout = layout;
@@ -45,6 +53,15 @@ final class ScanSource {
 
     static ScanSource ofPresent(TableLayout layout, Transaction transaction) {
         return new ScanSource(layout, transaction, null, null);
+    }
+
+    /// Returns the source of a parallel scan, which needs no transaction.
+    ///
+    /// @param range a part of the keys of the scan's only cursor, or null for all
+    static ScanSource ofCommitted(TableLayout layout, PastState state, @Nullable KeyRange range) {
+        var source = new ScanSource(layout, null, state, null);
+        source.range = range;
+        return source;
     }
 
     /// @param index the index that the scan reads, or null
@@ -98,22 +115,28 @@ final class ScanSource {
     }
 
     Transaction transaction() {
-        return transaction;
+        return Objects.requireNonNull(transaction, "a parallel scan has no transaction");
     }
 
     @Nullable StoredRow get(byte[] key) {
-        return past == null ? transaction.get(key) : past.get(key);
+        return past == null ? transaction().get(key) : past.get(key);
     }
 
     KeyCursor scan(byte[] from, byte @Nullable [] to, boolean isDescending) {
-        return past == null
-                ? transaction.scan(from, to, isDescending)
-                : past.scan(from, to, isDescending);
+        if (past == null) {
+            var view = to == null ? null : CommittedCursor.view(transaction(), from, to);
+            return view == null
+                    ? transaction().scan(from, to, isDescending)
+                    : new CommittedCursor(view.records(from, to, isDescending));
+        }
+        return range == null
+                ? past.scan(from, to, isDescending)
+                : past.scan(range.from().bytes(), range.span().to(), isDescending);
     }
 
     LargeValue.Chunks chunks() {
         if (past == null) {
-            return LargeValues.chunks(transaction);
+            return LargeValues.chunks(transaction());
         }
         return key -> {
             var chunk = Objects.requireNonNull(get(key), "a row's chunks are as old as the row");

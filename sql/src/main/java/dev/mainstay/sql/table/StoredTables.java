@@ -14,13 +14,21 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.plan.tree.Fragment;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.TidLookup;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.row.EtcdRows;
 import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.service.TableActivity.Kind;
+import dev.mainstay.sql.txn.CommittedCursor;
+import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.statemachine.storage.ByteReader.Span;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +69,54 @@ public final class StoredTables implements TableAccess {
         var bitmap = plan.entries().bitmap();
         return new IndexScan(
                 plan, source, execution, counts, bitmap == null ? null : scan(bitmap, execution));
+    }
+
+    @Override
+    public boolean isShareable(Plan scan, Execution execution) {
+        var table = Fragment.table(scan);
+        if (table.storage() == EtcdRows.STORAGE
+                || PastTable.revision(table, execution.catalog()) != 0) {
+            return false;
+        }
+        return isCommitted(table.storage(), execution)
+                && (!(scan instanceof Plan.IndexScan by)
+                        || by.index().holdsRows()
+                        || isCommitted(by.index().storage(), execution));
+    }
+
+    private static boolean isCommitted(int storage, Execution execution) {
+        var from = TableLayout.prefix(storage);
+        var view = CommittedCursor.view(execution.transaction(), from, IndexKeys.endOfPrefix(from));
+        return view != null && view.hasHistory();
+    }
+
+    @Override
+    public List<KeyRange> split(Plan scan, int count, Execution execution) {
+        var from = TableLayout.prefix(Fragment.table(scan).storage());
+        // Opening the scan takes its locks and counts it.
+        try (var rows =
+                scan instanceof Plan.IndexScan by
+                        ? scan(by, execution)
+                        : scan((Plan.SeqScan) scan, execution)) {
+            var span =
+                    count == 0
+                            ? null
+                            : rows instanceof IndexScan by
+                                    ? by.onlySpan()
+                                    : new Span(from, IndexKeys.endOfPrefix(from));
+            return span == null
+                    ? List.of()
+                    : KeyRangeSplitter.split(
+                            execution.transaction(),
+                            span.from(),
+                            Objects.requireNonNull(span.to()),
+                            count);
+        }
+    }
+
+    @Override
+    public TableAccess at(PastState state, int database, Plan divided, KeyRange range) {
+        return new CommittedTables(this, state, numbers.counts(database), divided, range);
     }
 
     /// Returns the counters behind `pg_stat_user_tables` and `pg_stat_user_indexes`.

@@ -12,6 +12,16 @@ public interface KeyCursor extends AutoCloseable {
 
     int valueOffset();
 
+    /// Like [#value], without a copy: the array may hold other rows before and behind this one.
+    default byte[] sharedBytes() {
+        return value();
+    }
+
+    /// Returns where the value begins in [#sharedBytes].
+    default int sharedOffset() {
+        return valueOffset();
+    }
+
     /// Returns the revision that wrote the row, or 0 for the transaction's own write.
     long revision();
 

@@ -55,6 +55,11 @@ public final class PastState implements AutoCloseable {
         }
     }
 
+    /// Returns the state at a revision that a view has reached. The caller keeps the view open.
+    public static PastState of(ReadView view, long revision) {
+        return checked(view, false, revision);
+    }
+
     private static PastState checked(ReadView view, boolean ownsView, long revision) {
         if (revision < view.historyFloor()) {
             throw PointInTime.tooOld("revision " + revision, view);
@@ -80,12 +85,20 @@ public final class PastState implements AutoCloseable {
     }
 
     public @Nullable StoredRow get(byte[] key) {
-        return StoredRow.of(history.record(key, revision));
+        return StoredRow.of(isNewest() ? view.record(key) : history.record(key, revision));
+    }
+
+    /// Returns whether the view itself shows this state, so that no history has to be read.
+    private boolean isNewest() {
+        return revision == view.position().revision();
     }
 
     /// Scans the rows with `from <= key < to`.
     public KeyCursor scan(byte[] from, byte @Nullable [] to, boolean isDescending) {
         var range = new KeyRange(Key.copyOf(from), to == null ? null : Key.copyOf(to));
+        if (isNewest() && !range.isEmpty()) {
+            return new CommittedCursor(view.records(from, to, isDescending));
+        }
         var stored = history.records(range, revision, isDescending, Interrupts::check);
         return new MergedCursor(stored, new WriteBuffer(0), 0, from, to, isDescending);
     }

@@ -42,7 +42,7 @@ public final class Transaction {
     private boolean isUnlimited;
 
     final WriteBuffer buffer;
-    private final PrivateRanges privateRanges;
+    final PrivateRanges privateRanges;
     private final ReadSet readSet;
     private final TablesInUse tables;
 

@@ -55,38 +55,45 @@ public sealed interface Json extends Comparable<Json> {
     }
 
     /// A JSON object: unique keys in the order of [#compareKeys], and their values.
-    record Members(String[] keys, Json[] values) implements Json {
-
+    record Members(JsonEntries entries) implements Json {
         public static final Members EMPTY = new Members(new String[0], new Json[0]);
 
-        public Members {
+        public Members(String[] keys, Json[] values) {
+            this(new JsonEntries.Parsed(keys, values));
             Interrupts.check();
         }
 
+        public String[] keys() {
+            return entries.keys();
+        }
+
+        public Json[] values() {
+            return entries.values();
+        }
+
         public int size() {
-            return keys.length;
+            return keys().length;
         }
 
         public @Nullable Json get(String key) {
-            int index = indexOf(key);
-            return index < 0 ? null : values[index];
+            return entries.get(key);
         }
 
         /// Returns the key's index, or `-1 - insertionPoint` if the key is absent.
         public int indexOf(String key) {
-            return Arrays.binarySearch(keys, key, Json::compareKeys);
+            return Arrays.binarySearch(keys(), key, Json::compareKeys);
         }
 
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Members o
-                    && Arrays.equals(keys, o.keys)
-                    && Arrays.equals(values, o.values);
+                    && Arrays.equals(keys(), o.keys())
+                    && Arrays.equals(values(), o.values());
         }
 
         @Override
         public int hashCode() {
-            return Arrays.hashCode(keys) * 31 + Arrays.hashCode(values);
+            return Arrays.hashCode(keys()) * 31 + Arrays.hashCode(values());
         }
     }
 
@@ -163,9 +170,9 @@ public sealed interface Json extends Comparable<Json> {
     private static int compare(Members a, Members b, Collator collator) {
         int order = Integer.compare(a.size(), b.size());
         for (int i = 0; order == 0 && i < a.size(); i++) {
-            order = collator.compare(a.keys[i], b.keys[i]);
+            order = collator.compare(a.keys()[i], b.keys()[i]);
             if (order == 0) {
-                order = a.values[i].compareInside(b.values[i], collator);
+                order = a.values()[i].compareInside(b.values()[i], collator);
             }
         }
         return order;

@@ -28,6 +28,7 @@ public final class ValueSize {
             case String text -> 2 * HEADER + 8 + text.length();
             case Bytes bytes -> 2 * HEADER + bytes.length();
             case byte[] bytes -> HEADER + bytes.length;
+            case Object[] values -> of(values);
             case RowId id -> OTHER + of(id.key());
             case PgArray array -> OTHER + of(array.elements());
             case PgRecord row -> OTHER + of(row.fields());
@@ -43,7 +44,7 @@ public final class ValueSize {
         return switch (json) {
             case Json.Text(String text) -> HEADER + of(text);
             case Json.Array(Json[] elements) -> HEADER + of(elements);
-            case Json.Members(String[] keys, Json[] values) -> HEADER + of(keys) + of(values);
+            case Json.Members members -> OTHER + of(members.keys()) + of(members.values());
             case Json.Numeral _ -> HEADER + OTHER;
             case Json.Bool _, Json.Null _ -> 0;
         };

@@ -29,7 +29,8 @@ record Planned(CatalogView catalog, Statistics statistics) implements PlanContex
     /// EXPLAIN (COSTS OFF), without the line break at the end.
     String explain(String sql) {
         var options = ExplainOptions.DEFAULT.with("costs", "off");
-        var lines = Explain.lines(plan(sql), catalog, options, null, Explain.Summary.NONE);
+        var lines =
+                Explain.lines(plan(sql), catalog, options, null, _ -> null, Explain.Summary.NONE);
         return String.join("\n", lines);
     }
 

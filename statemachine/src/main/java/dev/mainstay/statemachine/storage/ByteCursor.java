@@ -10,6 +10,16 @@ public interface ByteCursor extends AutoCloseable {
 
     byte[] value();
 
+    /// Returns a read-only array that has the value at [#sharedOffset], and perhaps more before and
+    /// behind it. For a value that knows its own end, this saves the copy.
+    default byte[] sharedBytes() {
+        return value();
+    }
+
+    default int sharedOffset() {
+        return 0;
+    }
+
     @Override
     void close();
 }

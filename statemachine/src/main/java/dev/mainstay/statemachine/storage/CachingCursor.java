@@ -154,6 +154,16 @@ final class CachingCursor implements ByteCursor {
         return packed != null ? packed.value(row) : storedValue();
     }
 
+    @Override
+    public byte[] sharedBytes() {
+        return packed != null ? packed.bytes() : storedValue();
+    }
+
+    @Override
+    public int sharedOffset() {
+        return packed != null ? packed.valueOffset(row) : 0;
+    }
+
     private byte[] storedValue() {
         if (value == null) {
             throw new IllegalStateException("the cursor is not at an entry");

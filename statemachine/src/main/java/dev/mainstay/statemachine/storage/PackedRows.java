@@ -34,6 +34,15 @@ final class PackedRows {
         return Arrays.copyOfRange(bytes, offsets[2 * row + 1], offsets[2 * row + 2]);
     }
 
+    /// Returns the array of all rows, which the caller must not change.
+    byte[] bytes() {
+        return bytes;
+    }
+
+    int valueOffset(int row) {
+        return offsets[2 * row + 1];
+    }
+
     /// Returns the first row whose key is not less than `key`, or [#size].
     int ceiling(byte[] key) {
         int low = 0;

@@ -8,6 +8,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Aggregates an input that is sorted by the group keys, or all rows as one group. With several
@@ -47,9 +48,7 @@ final class AggregateRows implements Rows {
                 finish();
                 begin(row);
             }
-            for (int i = 0; i < states.length; i++) {
-                steps[i].add(states[i], row);
-            }
+            shape.add(steps, states, row);
         }
 
         private void begin(@Nullable Object[] row) {
@@ -85,10 +84,10 @@ final class AggregateRows implements Rows {
         }
     }
 
-    private AggregateRows(Plan.Aggregate plan, GroupShape shape, Execution execution) {
+    private AggregateRows(Plan.Aggregate plan, GroupShape shape, Rows input, Execution execution) {
         this.execution = execution;
         this.shape = shape;
-        input = execution.open(plan.input());
+        this.input = input;
         nothing = new @Nullable Object[plan.input().width()];
         keys = new @Nullable Object[shape.keys.length];
         groups =
@@ -98,11 +97,13 @@ final class AggregateRows implements Rows {
                         .toArray(Group[]::new);
     }
 
-    static Rows open(Plan.Aggregate plan, Execution execution) {
-        var shape = new GroupShape(plan, execution);
+    /// @param isPartial whether the rows are for another step, which combines them
+    static Rows open(
+            Plan.Aggregate plan, boolean isPartial, Supplier<Rows> input, Execution execution) {
+        var shape = new GroupShape(plan, isPartial, execution);
         return plan.isSorted() || plan.keys().isEmpty()
-                ? new AggregateRows(plan, shape, execution)
-                : new HashAggregateRows(plan, shape, execution);
+                ? new AggregateRows(plan, shape, input.get(), execution)
+                : new HashAggregateRows(plan, shape, input.get(), execution);
     }
 
     @Override
@@ -116,7 +117,7 @@ final class AggregateRows implements Rows {
                     group.end();
                 }
             } else {
-                ProjectRows.fill(keys, shape.keys, row);
+                shape.fillKeys(keys, row);
                 for (var group : groups) {
                     group.add(row);
                 }

@@ -3,6 +3,8 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.StepStatistics;
+import dev.mainstay.sql.execute.parallel.GatherRows;
+import dev.mainstay.sql.execute.parallel.ParallelPlanner;
 import dev.mainstay.sql.plan.tree.Plan;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,12 +30,21 @@ public final class Executor {
                 : new CompletedRows(statement.root(), writing, execution);
     }
 
-    private static Rows open(Plan plan, Execution execution) {
+    static Rows open(Plan plan, Execution execution) {
+        return measured(plan, step(plan, execution), execution);
+    }
+
+    static Rows measured(Plan plan, Rows rows, Execution execution) {
         StepStatistics actual = execution.statistics(plan);
-        var rows = step(plan, execution);
-        return actual == null
-                ? rows
-                : new MeasuredRows(rows, actual, execution.transaction().written);
+        return actual == null ? rows : new MeasuredRows(rows, actual, execution.written());
+    }
+
+    /// Opens the input of an aggregate or a sort, as a parallel scan if possible.
+    private static Rows input(Plan step, Plan input, Execution execution) {
+        var gather = ParallelPlanner.plan(step, execution);
+        return gather == null
+                ? execution.open(input)
+                : new GatherRows(gather, new RangeSteps(gather.fragment()), execution);
     }
 
     private static Rows step(Plan plan, Execution execution) {
@@ -60,10 +71,16 @@ public final class Executor {
                             SortRows.order(merge.keys(), execution));
             case Plan.Sort sort when sort.presorted() > 0 ->
                     new IncrementalSortRows(sort, execution);
-            case Plan.Sort sort -> new SortRows(sort, execution);
+            case Plan.Sort sort ->
+                    new SortRows(sort, input(sort, sort.input(), execution), execution);
             case Plan.Limit limit -> new LimitRows(limit, execution);
             case Plan.Unique unique -> new UniqueRows(unique, execution);
-            case Plan.Aggregate aggregate -> AggregateRows.open(aggregate, execution);
+            case Plan.Aggregate aggregate ->
+                    AggregateRows.open(
+                            aggregate,
+                            false,
+                            () -> input(aggregate, aggregate.input(), execution),
+                            execution);
             case Plan.WindowAgg window -> new WindowRows(window, execution);
             case Plan.Append append -> new AppendRows(open(append.inputs(), execution));
             case Plan.Children children -> new ChildRows(children, execution);
@@ -79,7 +96,7 @@ public final class Executor {
             case Plan.NestedLoop loop when OuterLoopRows.isFor(loop.kind()) ->
                     new OuterLoopRows(loop, execution);
             case Plan.NestedLoop loop -> new NestedLoopRows(loop, execution);
-            case Plan.HashJoin join -> new HashJoinRows(join, execution);
+            case Plan.HashJoin join -> new HashJoinRows(join, null, execution);
             default -> throw new AssertionError(plan);
         };
     }

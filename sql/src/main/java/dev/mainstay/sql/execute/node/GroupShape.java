@@ -9,6 +9,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,11 @@ final class GroupShape {
     final List<List<Integer>> sets;
     private final int width;
 
-    GroupShape(Plan.Aggregate plan, Execution execution) {
+    /// Whether the step returns partial rows; see [#partialOf].
+    private final boolean isPartial;
+
+    GroupShape(Plan.Aggregate plan, boolean isPartial, Execution execution) {
+        this.isPartial = isPartial;
         this.execution = execution;
         this.plan = plan;
         width = plan.width();
@@ -86,6 +91,36 @@ final class GroupShape {
         return states;
     }
 
+    /// Returns the keys and states of a partial row, or null for an ordinary input row. A partial row
+    /// stands for the rows of one group in one range of a parallel scan. Its only column is an array,
+    /// which no SQL value is.
+    private static @Nullable Object @Nullable [] partialOf(@Nullable Object[] row) {
+        return row.length == 1 && row[0] instanceof Object[] partial ? partial : null;
+    }
+
+    /// Computes the values of all keys for an ordinary or a partial row.
+    void fillKeys(@Nullable Object[] values, @Nullable Object[] row) {
+        var partial = partialOf(row);
+        if (partial == null) {
+            ProjectRows.fill(values, keys, row);
+        } else {
+            System.arraycopy(partial, 0, values, 0, keys.length);
+        }
+    }
+
+    /// Adds an ordinary or a partial row to the states of its group.
+    void add(AggregateStep[] calls, Aggregate.State[] states, @Nullable Object[] row) {
+        var partial = partialOf(row);
+        for (int i = 0; i < states.length; i++) {
+            if (partial == null) {
+                calls[i].add(states[i], row);
+            } else {
+                ((Aggregate.Combinable) states[i])
+                        .combine((Object[]) Objects.requireNonNull(partial[keys.length + i]));
+            }
+        }
+    }
+
     /// Builds a group's output row.
     ///
     /// @param keyValues a value for each key, null for the ungrouped ones
@@ -93,6 +128,12 @@ final class GroupShape {
     @Nullable Object[] row(@Nullable Object[] keyValues, Aggregate.State[] states, long ungrouped) {
         @Nullable Object[] row = new @Nullable Object[width];
         System.arraycopy(keyValues, 0, row, 0, keys.length);
+        if (isPartial) {
+            for (int i = 0; i < states.length; i++) {
+                row[keys.length + i] = ((Aggregate.Combinable) states[i]).partial();
+            }
+            return new Object[] {row};
+        }
         for (int i = 0; i < states.length; i++) {
             row[keys.length + i] = states[i].result();
         }

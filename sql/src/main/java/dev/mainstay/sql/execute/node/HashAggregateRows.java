@@ -27,10 +27,10 @@ final class HashAggregateRows implements Rows {
     private final Deque<Spilled> rest = new ArrayDeque<>();
     private boolean hasBegun;
 
-    HashAggregateRows(Plan.Aggregate plan, GroupShape shape, Execution execution) {
+    HashAggregateRows(Plan.Aggregate plan, GroupShape shape, Rows input, Execution execution) {
         this.execution = execution;
         this.shape = shape;
-        input = execution.open(plan.input());
+        this.input = input;
         nothing = new @Nullable Object[plan.input().width()];
     }
 
@@ -68,7 +68,7 @@ final class HashAggregateRows implements Rows {
         @Nullable Object[] keys = new @Nullable Object[shape.keys.length];
         for (var row = rows.next(); row != null; row = rows.next()) {
             execution.checkCancelled();
-            ProjectRows.fill(keys, shape.keys, row);
+            shape.fillKeys(keys, row);
             for (var one : filled) {
                 one.groups().add(keys, row);
             }

@@ -34,7 +34,10 @@ final class HashGroups {
     private final List<@Nullable Object[]> dependentValues = new ArrayList<>();
     private final List<Aggregate.State[]> states = new ArrayList<>();
     private final @Nullable Object[] key;
-    private final boolean[] isTracked;
+
+    /// The aggregates whose states can grow.
+    private final int[] tracked;
+
     private long stateBytes;
     private @Nullable HashPartitions spilled;
     private int returned;
@@ -58,10 +61,7 @@ final class HashGroups {
             equalities[i] = equality == null ? HashableEquality.PLAIN : equality;
         }
         table = new KeyTable(equalities);
-        isTracked = new boolean[steps.length];
-        for (int i = 0; i < isTracked.length; i++) {
-            isTracked[i] = steps[i].isTracked();
-        }
+        tracked = IntStream.range(0, steps.length).filter(i -> steps[i].isTracked()).toArray();
     }
 
     /// @param keys the row's values of all keys
@@ -82,13 +82,20 @@ final class HashGroups {
             group = begin(hash, keys, row);
         }
         var groupStates = states.get(group);
-        for (int i = 0; i < groupStates.length; i++) {
-            long before = isTracked[i] ? groupStates[i].bytes() : 0;
-            steps[i].add(groupStates[i], row);
-            if (isTracked[i]) {
-                grow(groupStates[i].bytes() - before);
-            }
+        long before = trackedBytes(groupStates);
+        shape.add(steps, groupStates, row);
+        long growth = trackedBytes(groupStates) - before;
+        if (growth != 0) {
+            grow(growth);
         }
+    }
+
+    private long trackedBytes(Aggregate.State[] groupStates) {
+        long bytes = 0;
+        for (int i : tracked) {
+            bytes += groupStates[i].bytes();
+        }
+        return bytes;
     }
 
     /// Accounts for a group's growth. An existing group cannot spill, so only the statement's

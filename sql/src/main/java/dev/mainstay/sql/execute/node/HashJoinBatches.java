@@ -8,6 +8,7 @@ import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.execute.store.JoinTable;
 import dev.mainstay.sql.execute.store.KeyTable;
 import dev.mainstay.sql.execute.store.SpillFile;
+import dev.mainstay.sql.memory.WorkArea;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query.JoinKind;
 import java.util.ArrayDeque;
@@ -33,6 +34,7 @@ final class HashJoinBatches {
     private final boolean keepsRight;
     private final KeyTable keys;
     private final JoinTable table;
+    private final boolean isShared;
 
     /// The keys of right rows that contain a NULL, for NOT IN.
     private final KeyTable nullKeys;
@@ -44,7 +46,14 @@ final class HashJoinBatches {
     private boolean hasNull;
     private boolean isSingleBatch = true;
 
-    HashJoinBatches(Plan.HashJoin join, Execution execution, RowSource left, RowSource right) {
+    /// @param shared the table of [#buildShared], which is then only read; else null
+    HashJoinBatches(
+            Plan.HashJoin join,
+            Execution execution,
+            RowSource left,
+            RowSource right,
+            @Nullable JoinTable shared) {
+        isShared = shared != null;
         this.execution = execution;
         this.left = left;
         this.right = right;
@@ -57,8 +66,27 @@ final class HashJoinBatches {
         keepsRight = OuterLoopRows.isFor(kind);
         var equalities = HashableEquality.of(join.equalities());
         keys = new KeyTable(equalities);
-        table = new JoinTable(keys);
+        table = shared == null ? new JoinTable(keys) : shared;
         nullKeys = new KeyTable(equalities);
+    }
+
+    /// Builds the table of a join that keeps no unmatched right rows, for several threads to read.
+    /// Returns null if the table is empty or does not fit into memory.
+    static @Nullable JoinTable buildShared(Plan.HashJoin join, Execution execution) {
+        var batches = new HashJoinBatches(join, execution, RowSource.NONE, RowSource.NONE, null);
+        var area = new WorkArea(execution.memory().hashWork());
+        try (var rows = execution.open(join.right())) {
+            for (var row = rows.next(); row != null; row = rows.next()) {
+                execution.checkCancelled();
+                if (!batches.evaluate(batches.rightKeys, row)) {
+                    batches.table.add(batches.key, row);
+                }
+                if (area.isExceededBy(batches.table.bytes())) {
+                    return null;
+                }
+            }
+        }
+        return batches.table.size() == 0 ? null : batches.table;
     }
 
     JoinTable table() {
@@ -73,7 +101,7 @@ final class HashJoinBatches {
     void begin() {
         isSingleBatch = true;
         leftRows = left;
-        if (!build(right, 0)) {
+        if (!isShared && !build(right, 0)) {
             isSingleBatch = false;
             advance();
         }
@@ -193,7 +221,9 @@ final class HashJoinBatches {
             close(batch);
         }
         waiting.clear();
-        table.clear();
+        if (!isShared) {
+            table.clear();
+        }
         nullKeys.clear();
         reserve(0);
     }

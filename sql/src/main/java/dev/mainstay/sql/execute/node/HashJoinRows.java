@@ -10,6 +10,7 @@ import dev.mainstay.sql.execute.store.JoinTable;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query.JoinKind;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up each left row in a hash table of the right rows; PostgreSQL's counterpart is
@@ -41,13 +42,14 @@ final class HashJoinRows implements Rows {
     private @Nullable PlanDependencies dependencies;
     private long clock;
 
-    HashJoinRows(Plan.HashJoin join, Execution execution) {
+    /// @param shared the hash table of the right side if it is built already, else null
+    HashJoinRows(Plan.HashJoin join, @Nullable JoinTable shared, Execution execution) {
         this.join = join;
         this.execution = execution;
         kind = join.kind();
         left = execution.open(join.left());
-        right = execution.open(join.right());
-        batches = new HashJoinBatches(join, execution, left::next, right::next);
+        right = shared == null ? execution.open(join.right()) : new AppendRows(List.of());
+        batches = new HashJoinBatches(join, execution, left::next, right::next, shared);
         table = batches.table();
         condition = Evaluators.condition(join.condition(), execution);
         leftWidth = join.left().width();

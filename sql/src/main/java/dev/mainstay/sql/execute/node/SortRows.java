@@ -30,10 +30,10 @@ final class SortRows implements Rows {
     private boolean isStale;
     private long clock;
 
-    SortRows(Plan.Sort sort, Execution execution) {
+    SortRows(Plan.Sort sort, Rows input, Execution execution) {
         this.sort = sort;
         this.execution = execution;
-        input = execution.open(sort.input());
+        this.input = input;
         order = order(sort.keys(), execution);
         top = Evaluators.condition(sort.top(), execution);
         actual = execution.statistics(sort);

@@ -17,6 +17,7 @@
 ///   [InRangeComparison], [WindowFunction], [WindowAggregate], [RankFunctions],
 ///   [WindowValueFunctions].
 /// - Partitions and inheritance children: [ChildRows].
+/// - One range of a parallel scan: [RangeSteps].
 @NullMarked
 package dev.mainstay.sql.execute.node;
 

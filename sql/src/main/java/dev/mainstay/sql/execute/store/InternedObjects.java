@@ -43,6 +43,10 @@ final class InternedObjects {
         return number;
     }
 
+    List<Object> all() {
+        return objects;
+    }
+
     Object object(int number) {
         return objects.get(number);
     }

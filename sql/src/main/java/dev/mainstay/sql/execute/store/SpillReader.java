@@ -63,6 +63,7 @@ final class SpillReader {
                     new RowId(Bytes.wrap(array()), (long) Objects.requireNonNull(value()));
             case SpillTag.ARRAY -> pgArray();
             case SpillTag.ROW -> pgRecord();
+            case SpillTag.TUPLE -> row();
             case SpillTag.RANGE -> new PgRange(bound(true), bound(false));
             case SpillTag.MULTIRANGE ->
                     new PgMultirange(Arrays.stream(row()).map(PgRange.class::cast).toList());

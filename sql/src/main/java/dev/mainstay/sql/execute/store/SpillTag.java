@@ -33,5 +33,8 @@ final class SpillTag {
     /// A numeric whose digits fit a `long`, and its scale.
     static final int SMALL_NUMERIC = 21;
 
+    /// A plain array of values, such as the state of a partial aggregate.
+    static final int TUPLE = 22;
+
     private SpillTag() {}
 }

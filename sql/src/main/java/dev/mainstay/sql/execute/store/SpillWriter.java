@@ -108,6 +108,10 @@ final class SpillWriter {
                 one(SpillTag.MULTIRANGE);
                 row(ranges.toArray());
             }
+            case Object[] values -> {
+                one(SpillTag.TUPLE);
+                row(values);
+            }
             default -> other(value);
         }
     }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function.aggregate;
 
 import static dev.mainstay.sql.function.StrictArguments.bool;
+import static dev.mainstay.sql.function.StrictArguments.integer;
 
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
@@ -20,9 +21,18 @@ final class CountAggregates {
                 .aggregate(2518, _ -> new Truth(false));
     }
 
-    private static final class Count implements Aggregate.State {
-
+    private static final class Count implements Aggregate.Combinable {
         private long count;
+
+        @Override
+        public @Nullable Object[] partial() {
+            return new Object[] {count};
+        }
+
+        @Override
+        public void combine(@Nullable Object[] partial) {
+            count += integer(partial[0]);
+        }
 
         @Override
         public void add(@Nullable Object[] arguments) {
@@ -42,7 +52,7 @@ final class CountAggregates {
     }
 
     /// The state of `bool_and` and `bool_or`.
-    private static final class Truth implements Aggregate.State {
+    private static final class Truth implements Aggregate.Combinable {
 
         private final boolean isAll;
         private long count;
@@ -50,6 +60,17 @@ final class CountAggregates {
 
         Truth(boolean isAll) {
             this.isAll = isAll;
+        }
+
+        @Override
+        public @Nullable Object[] partial() {
+            return new Object[] {count, trueCount};
+        }
+
+        @Override
+        public void combine(@Nullable Object[] partial) {
+            count += integer(partial[0]);
+            trueCount += integer(partial[1]);
         }
 
         @Override

@@ -28,7 +28,11 @@ final class ExactSum {
                 return;
             }
         }
-        rest = value().add(value.toBigDecimal());
+        add(value.toBigDecimal());
+    }
+
+    void add(BigDecimal value) {
+        rest = value().add(value);
         small = 0;
         scale = Math.max(scale, value.scale());
     }

@@ -29,7 +29,10 @@ final class FoldAggregates {
                 int inverse = row.oid("aggminvtransfn");
                 var backward = inverse == 0 ? "" : BuiltInProcedures.get(inverse).source();
                 builtins.fallbackAggregate(
-                        oid, call -> new State(call, find(forward, call), backward));
+                        oid,
+                        row.oid("aggsortop") != 0
+                                ? call -> new Extreme(call, find(forward, call))
+                                : call -> new State(call, find(forward, call), backward));
             }
         }
     }
@@ -48,7 +51,27 @@ final class FoldAggregates {
         throw SqlException.unsupported("function " + source);
     }
 
-    private static final class State implements Aggregate.State {
+    /// The state of `min` and `max`.
+    private static final class Extreme extends State implements Aggregate.Combinable {
+
+        Extreme(CallSite call, Fn.Two forward) {
+            super(call, forward, "");
+        }
+
+        @Override
+        public @Nullable Object[] partial() {
+            return new @Nullable Object[] {result()};
+        }
+
+        @Override
+        public void combine(@Nullable Object[] partial) {
+            if (partial[0] != null) {
+                add(partial);
+            }
+        }
+    }
+
+    private static class State implements Aggregate.State {
 
         private final CallSite call;
         private final Fn.Two forward;

@@ -30,7 +30,7 @@ final class IntegerSums {
     }
 
     /// The sum is `high * 2^64 + low`, where `low` has no sign.
-    private static final class Sum implements Aggregate.State {
+    private static final class Sum implements Aggregate.Combinable {
 
         private final Result result;
         private long count;
@@ -52,6 +52,19 @@ final class IntegerSums {
         private void add(long value) {
             long sum = low + value;
             high += (value >> 63) + (Long.compareUnsigned(sum, low) < 0 ? 1 : 0);
+            low = sum;
+        }
+
+        @Override
+        public @Nullable Object[] partial() {
+            return new Object[] {count, high, low};
+        }
+
+        @Override
+        public void combine(@Nullable Object[] partial) {
+            count += integer(partial[0]);
+            long sum = low + integer(partial[2]);
+            high += integer(partial[1]) + (Long.compareUnsigned(sum, low) < 0 ? 1 : 0);
             low = sum;
         }
 

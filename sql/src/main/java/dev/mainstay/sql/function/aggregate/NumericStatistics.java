@@ -1,5 +1,8 @@
 package dev.mainstay.sql.function.aggregate;
 
+import static dev.mainstay.sql.function.StrictArguments.integer;
+import static dev.mainstay.sql.function.StrictArguments.text;
+
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.number.NumericMath;
@@ -40,7 +43,7 @@ final class NumericStatistics {
         }
     }
 
-    private static final class Moments implements Aggregate.State {
+    private static final class Moments implements Aggregate.Combinable {
 
         private final Result result;
         private long count;
@@ -82,6 +85,29 @@ final class NumericStatistics {
             if (result.compareTo(Result.AVERAGE) > 0) {
                 squares = squares.add(square(value));
             }
+        }
+
+        /// Writes the sums as text, because they may exceed the range of a numeric.
+        @Override
+        public @Nullable Object[] partial() {
+            return new Object[] {
+                count,
+                sum.value().toString(),
+                squares.toString(),
+                notNumbers,
+                infinities,
+                negativeInfinities
+            };
+        }
+
+        @Override
+        public void combine(@Nullable Object[] partial) {
+            count += integer(partial[0]);
+            sum.add(new BigDecimal(text(partial[1])));
+            squares = squares.add(new BigDecimal(text(partial[2])));
+            notNumbers += integer(partial[3]);
+            infinities += integer(partial[4]);
+            negativeInfinities += integer(partial[5]);
         }
 
         private static BigDecimal square(Numeric value) {

@@ -1,9 +1,11 @@
 package dev.mainstay.sql.plan.explain;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.plan.tree.Gather;
 import dev.mainstay.sql.plan.tree.Plan;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Formats the output of EXPLAIN. PostgreSQL's counterpart is `explain.c`.
@@ -27,13 +29,16 @@ public final class Explain {
     /// Returns the result rows: one for each line of text, or a single row in another format.
     ///
     /// @param measured null unless the statement was run
+    /// @param gathers returns how a step runs in parallel, or null
     public static List<String> lines(
             Plan.Statement statement,
             CatalogView catalog,
             ExplainOptions options,
             ActualFigures.@Nullable Source measured,
+            Function<Plan, @Nullable Gather> gathers,
             Summary summary) {
         var root = new ExplainNodeBuilder(statement, catalog, options.isVerbose()).build();
+        root.markParallel(gathers, List.of());
         if (options.format() == ExplainOptions.Format.TEXT) {
             return new TextLayout(options, measured).write(root, summary);
         }

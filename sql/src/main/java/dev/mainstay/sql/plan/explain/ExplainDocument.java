@@ -110,7 +110,7 @@ final class ExplainDocument {
         if (node.label != null) {
             fields.put("Subplan Name", node.label);
         }
-        fields.put("Parallel Aware", new Raw("false"));
+        fields.put("Parallel Aware", new Raw(Boolean.toString(node.isParallel)));
         fields.put("Async Capable", new Raw("false"));
         node.kind.forEach(fields::putIfAbsent);
         if (options.hasCosts()) {
@@ -123,7 +123,10 @@ final class ExplainDocument {
         if (measured != null) {
             run(fields, measured.of(node.plan));
         }
-        node.details.forEach((label, value) -> fields.put(label.replace("\0", " "), value));
+        node.details.forEach((label, value) ->
+                fields.put(
+                        label.replace("\0", " "),
+                        value instanceof Integer number ? count(number) : value));
         if (measured != null) {
             node.notes(measured).forEach((label, text) -> note(fields, label, text));
         }

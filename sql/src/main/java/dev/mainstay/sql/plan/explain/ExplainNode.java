@@ -1,10 +1,12 @@
 package dev.mainstay.sql.plan.explain;
 
+import dev.mainstay.sql.plan.tree.Gather;
 import dev.mainstay.sql.plan.tree.Plan;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One node of EXPLAIN's output. A step for which PostgreSQL has no node is shown as part of the
@@ -17,7 +19,7 @@ final class ExplainNode {
     /// `Node Type` and the other JSON fields that make up the title.
     final Map<String, Object> kind = new LinkedHashMap<>();
 
-    /// Fields by their labels; strings or lists of strings.
+    /// Fields by their labels; strings, integers or lists of strings.
     final LinkedHashMap<String, Object> details = new LinkedHashMap<>();
 
     final List<ExplainNode> children = new ArrayList<>();
@@ -27,6 +29,7 @@ final class ExplainNode {
 
     String relationship = "Outer";
     String scanned = "";
+    boolean isParallel;
     Plan plan;
     private final List<Plan> covered = new ArrayList<>();
 
@@ -39,6 +42,24 @@ final class ExplainNode {
     void cover(Plan above) {
         covered.add(plan);
         plan = above;
+    }
+
+    /// Marks the parallel steps in this tree, and the scans that they divide.
+    @SuppressWarnings("ReferenceEquality") // a self-join has equal scans
+    void markParallel(Function<Plan, @Nullable Gather> gathers, List<Plan> divided) {
+        var own = covered.isEmpty() ? plan : covered.getFirst();
+        // A Hash node has the plan of its input.
+        var gather = title.equals("Hash") ? null : gathers.apply(own);
+        if (gather != null) {
+            detail("Workers Planned", gather.workers());
+            if (!gather.nodes().isEmpty()) {
+                detail("Other Nodes Planned", gather.nodes().size());
+            }
+        }
+        isParallel = divided.stream().anyMatch(scan -> scan == own);
+        children.forEach(child ->
+                child.markParallel(
+                        gathers, gather == null ? divided : gather.fragment().divided()));
     }
 
     /// Returns the notes of EXPLAIN ANALYZE for all steps that this node covers.

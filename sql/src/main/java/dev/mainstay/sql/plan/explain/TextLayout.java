@@ -74,7 +74,7 @@ final class TextLayout {
             line.append("->  ");
             indent += 2;
         }
-        line.append(node.title).append(node.scanned);
+        line.append(node.isParallel ? "Parallel " : "").append(node.title).append(node.scanned);
         var run = measured == null ? null : measured.of(node.plan);
         if (options.hasCosts()) {
             var cost = node.plan.cost();

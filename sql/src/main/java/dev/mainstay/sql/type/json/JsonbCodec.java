@@ -9,6 +9,7 @@ import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Json;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /// The codec of `jsonb`. Its binary form is a version number followed by the text.
 final class JsonbCodec implements Codec {
@@ -39,6 +40,9 @@ final class JsonbCodec implements Codec {
 
     @Override
     public Object load(byte[] row, int from, int to) {
+        if (to - from < NodeHeap.LARGE && row[from + 1] == '{') {
+            return new Json.Members(new StoredJsonObject(Arrays.copyOfRange(row, from + 1, to)));
+        }
         var value = to - from < NodeHeap.LARGE ? StoredJsonReader.read(row, from + 1, to) : null;
         return value != null ? value : Codec.super.load(row, from, to);
     }

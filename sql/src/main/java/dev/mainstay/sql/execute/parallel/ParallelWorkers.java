@@ -1,0 +1,78 @@
+package dev.mainstay.sql.execute.parallel;
+
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.memory.NodeHeap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/// The threads of parallel scans, which all sessions of the process share. Nothing waits for a
+/// worker: whoever gets none does the work itself. Thread-safe.
+final class ParallelWorkers {
+
+    private static final AtomicInteger RUNNING = new AtomicInteger();
+    private static final ExecutorService THREADS =
+            Executors.newCachedThreadPool(
+                    Thread.ofPlatform().daemon().name("sql-worker-", 0).factory());
+    private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
+
+    private ParallelWorkers() {}
+
+    static int processors() {
+        return PROCESSORS;
+    }
+
+    /// Starts a worker unless `limit` workers are running. Returns null if it did not, else a future that
+    /// completes when the worker no longer counts as running.
+    static @Nullable Future<?> tryStart(int limit, Runnable work) {
+        if (RUNNING.getAndUpdate(running -> running < limit ? running + 1 : running) >= limit) {
+            return null;
+        }
+        try {
+            return THREADS.submit(() -> {
+                try {
+                    work.run();
+                } finally {
+                    NodeHeap.OF_PROCESS.done();
+                    RUNNING.decrementAndGet();
+                }
+            });
+        } catch (OutOfMemoryError _) {
+            // The system has no thread left.
+            RUNNING.decrementAndGet();
+            return null;
+        }
+    }
+
+    /// Waits for a worker whose ranges were abandoned, and has it notice that within a long function call too.
+    static void awaitAbandoned(Future<?> worker) {
+        if (worker.isDone()) {
+            return;
+        }
+        Interrupts.raise();
+        try {
+            var _ = await(worker, Long.MAX_VALUE);
+        } finally {
+            Interrupts.lower();
+        }
+    }
+
+    /// Returns false if the worker is still running after `millis`.
+    static boolean await(Future<?> worker, long millis) {
+        try {
+            worker.get(millis, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException _) {
+            return false;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException _) {
+            // The session reads the range itself, and reports the error if it meets it too.
+        }
+        return true;
+    }
+}
