@@ -24,6 +24,10 @@ public final class RowCodec implements RowFormat {
     private static final int WITH_XMIN = 4;
 
     private final ValueFormat[] forms;
+
+    /// Each form's width, which a scan needs too often to ask for it.
+    private final int[] widths;
+
     private final @Nullable Object[] missing;
 
     /// For a fixed-size column, its offset behind the null bitmap. For another column, the number
@@ -39,12 +43,14 @@ public final class RowCodec implements RowFormat {
         int count = types.size();
         this.missing = missing;
         forms = new ValueFormat[count];
+        widths = new int[count];
         offsets = new int[count];
         fixed = new int[count + 1];
         int varying = 0;
         for (int i = 0; i < count; i++) {
             forms[i] = ValueFormat.of(types.get(i));
             int width = forms[i].width();
+            widths[i] = width;
             offsets[i] = width == 0 ? varying++ : fixed[i];
             fixed[i + 1] = fixed[i] + width;
         }
@@ -60,7 +66,7 @@ public final class RowCodec implements RowFormat {
             if (value instanceof LargeValue large) {
                 parts[i] = large.reference().encode();
                 outside.set(i);
-            } else if (value != null && forms[i].width() == 0) {
+            } else if (value != null && widths[i] == 0) {
                 parts[i] = forms[i].bytes(value);
                 if (parts[i].length > sink.rowBytesMax()) {
                     // Storing it at once leaves only one large copy in memory.
@@ -115,7 +121,7 @@ public final class RowCodec implements RowFormat {
             var value = row[i];
             if (value == null) {
                 bytes[at + (i >> 3)] |= (byte) (1 << (i & 7));
-            } else if (forms[i].width() > 0) {
+            } else if (widths[i] > 0) {
                 forms[i].write(bytes, begin + offsets[i], value);
             } else {
                 end = varint(bytes, end, (parts[i].length << flagBits) | (outside.get(i) ? 1 : 0));
@@ -138,7 +144,7 @@ public final class RowCodec implements RowFormat {
             return null;
         }
         int begin = bits + (count + 7) / 8;
-        int width = forms[column].width();
+        int width = widths[column];
         if (width > 0) {
             int from = begin + offsets[column];
             return forms[column].read(bytes, from, from + width);
@@ -146,7 +152,7 @@ public final class RowCodec implements RowFormat {
         int at = begin + fixed[count];
         int flagBits = flagBits(bytes, offset);
         for (int i = 0; i < column; i++) {
-            if (forms[i].width() == 0 && !isNull(bytes, bits, i)) {
+            if (widths[i] == 0 && !isNull(bytes, bits, i)) {
                 int header = readVarint(bytes, at);
                 at += varintBytes(header) + (header >> flagBits);
             }
@@ -192,9 +198,9 @@ public final class RowCodec implements RowFormat {
                 row[i] = missing[i];
             } else if (isNull(bytes, bits, i)) {
                 row[i] = null;
-            } else if (forms[i].width() > 0) {
+            } else if (widths[i] > 0) {
                 int from = begin + offsets[i];
-                row[i] = forms[i].read(bytes, from, from + forms[i].width());
+                row[i] = forms[i].read(bytes, from, from + widths[i]);
             } else {
                 int header = readVarint(bytes, at);
                 at += varintBytes(header);

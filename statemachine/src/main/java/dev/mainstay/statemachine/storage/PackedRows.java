@@ -12,9 +12,29 @@ final class PackedRows {
     /// Where each key and each value begins, and then where the last value ends.
     private final char[] offsets;
 
+    /// How many bytes all keys begin with, and the [#rank] of the first key and of the last.
+    private final int common;
+
+    private final long firstRank;
+    private final long lastRank;
+
     private PackedRows(byte[] bytes, char[] offsets) {
         this.bytes = bytes;
         this.offsets = offsets;
+        var first = size() == 0 ? bytes : key(0);
+        var last = size() == 0 ? bytes : key(size() - 1);
+        common = Math.max(0, Arrays.mismatch(first, last));
+        firstRank = rank(first);
+        lastRank = rank(last);
+    }
+
+    /// Returns the four bytes of a key behind the common ones as a number.
+    private long rank(byte[] key) {
+        long rank = 0;
+        for (int i = common; i < common + Integer.BYTES; i++) {
+            rank = rank << 8 | (i < key.length ? key[i] & 0xFF : 0);
+        }
+        return rank;
     }
 
     /// Returns how much memory a row takes here.
@@ -58,6 +78,13 @@ final class PackedRows {
     }
 
     byte @Nullable [] get(byte[] key) {
+        // Each step of a search waits for memory. Among consecutive numbers the first guess is
+        // right.
+        long span = Math.max(1, lastRank - firstRank);
+        long guess = (rank(key) - firstRank) * (size() - 1) / span;
+        if (guess >= 0 && guess < size() && compare((int) guess, key) == 0) {
+            return value((int) guess);
+        }
         int row = ceiling(key);
         return row < size() && compare(row, key) == 0 ? value(row) : null;
     }

@@ -22,11 +22,17 @@ public final class KeyTable {
     private @Nullable Object[] values;
 
     private int size;
+
+    /// Whether each key is one `Integer`. Equal hashes then mean equal keys, and a look-up need not
+    /// wait for the key to be fetched from memory.
+    private boolean areIntegers;
+
     private long bytes;
 
     public KeyTable(HashableEquality[] equalities) {
         this.equalities = equalities;
         width = equalities.length;
+        areIntegers = width == 1 && equalities[0].equals(HashableEquality.PLAIN);
         values = new @Nullable Object[FIRST_SIZE * width];
     }
 
@@ -50,7 +56,7 @@ public final class KeyTable {
             var value = key[i];
             hash = hash * 31 + (value == null ? 0 : equalities[i].hash(value));
         }
-        // Mix the bits, since integers hash to themselves.
+        // Mix the bits, since integers hash to themselves. No two integers get the same hash.
         hash *= 0x9E3779B9;
         return hash ^ (hash >>> 16);
     }
@@ -61,8 +67,9 @@ public final class KeyTable {
     }
 
     public int find(@Nullable Object[] key, int hash) {
+        boolean isExact = areIntegers && key[0] instanceof Integer;
         for (int i = buckets[hash & (buckets.length - 1)]; i != 0; i = next[i - 1]) {
-            if (hashes[i - 1] == hash && isEqual(values, (i - 1) * width, key)) {
+            if (hashes[i - 1] == hash && (isExact || isEqual(values, (i - 1) * width, key))) {
                 return i - 1;
             }
         }
@@ -82,6 +89,7 @@ public final class KeyTable {
         if (size == hashes.length) {
             grow();
         }
+        areIntegers = areIntegers && key[0] instanceof Integer;
         int bucket = hash & (buckets.length - 1);
         for (int i = 0; i < width; i++) {
             values[size * width + i] = key[i];
