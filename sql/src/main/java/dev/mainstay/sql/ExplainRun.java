@@ -26,7 +26,7 @@ final class ExplainRun {
     private static final Pattern OF_PLANNER =
             Pattern.compile(
                     "enable_.*|geqo.*|jit_.*_cost|cpu_.*|.*_page_cost|.*_collapse_limit|.*parallel_(?!maintenance).*|.*_io_concurrency"
-                            + "|constraint_exclusion|cursor_tuple_fraction|effective_cache_size|hash_mem_multiplier|jit|plan_cache_mode|recursive_worktable_factor|search_path|temp_buffers|work_mem");
+                        + "|constraint_exclusion|cursor_tuple_fraction|effective_cache_size|hash_mem_multiplier|jit|plan_cache_mode|recursive_worktable_factor|search_path|temp_buffers|work_mem");
 
     private final StatementContext work;
     private ExplainOptions options = ExplainOptions.DEFAULT;

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/// A parallel scan answers as the serial one does, in the same order. The machine needs two processors.
+/// A parallel scan answers as the serial one does, in the same order. The machine needs two
+/// processors.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ParallelScansTest {
     private static final String PARALLEL = "Workers Planned";
@@ -62,12 +63,16 @@ class ParallelScansTest {
                     "select stddev(amount), var_pop(big), min(amount), max(amount) from sale",
                     "select bool_and(shop > 0), bool_or(shop > 99) from sale",
                     "select sum(case when id = 81 then 'NaN' else amount end) from sale",
-                    "select count(*) filter (where shop < 9), sum(amount) from sale where id % 2 = 5",
+                    "select count(*) filter (where shop < 9), sum(amount) from sale where id % 2 ="
+                            + " 5",
                     "select amount, count(*) from sale group by amount",
-                    "select note, shop % 2, sum(amount) from sale group by 1, 2 having count(*) > 5",
+                    "select note, shop % 2, sum(amount) from sale group by 1, 2 having count(*) >"
+                            + " 5",
                     "select date_trunc('month', sold), count(*) from sale group by 1",
-                    "select extra ->> 'k', max(length(note)) from sale where extra ->> 'k' <> 'v1' group by 1",
-                    "select max(note collate \"und-x-icu\") from sale where note < 'k' collate \"und-x-icu\"",
+                    "select extra ->> 'k', max(length(note)) from sale where extra ->> 'k' <> 'v1'"
+                            + " group by 1",
+                    "select max(note collate \"und-x-icu\") from sale where note < 'k' collate"
+                            + " \"und-x-icu\"",
                     "select id from sale order by amount desc limit 40 offset 3",
                     "select sale from sale order by shop nulls first limit 2",
                     "select note, count(*) from heap group by note",
@@ -92,7 +97,8 @@ class ParallelScansTest {
                     "select count(*) from sale where random() < 2",
                     "select count(*) from sale where shop > (select 3)",
                     "select shop, count(*) from sale group by cube (shop)",
-                    "select count(*) from sale right join shop on shop.id = shop and shop < 0 * big",
+                    "select count(*) from sale right join shop on shop.id = shop and shop < 0 *"
+                            + " big",
                     "select id from sale order by amount limit 1 for update");
 
     private final TransactionManager store = MemoryReplica.database();
@@ -204,7 +210,8 @@ class ParallelScansTest {
         runOnBoth("set app.shop = 7");
         assertThat(
                         compare(
-                                "select count(*) from sale where shop = current_setting('app.shop')::int + 0 * big"))
+                                "select count(*) from sale where shop ="
+                                        + " current_setting('app.shop')::int + 0 * big"))
                 .contains(ABANDONED);
         assertThat(compare("select max((1259 + 0 * shop)::regclass::text) from sale"))
                 .contains(ABANDONED);
@@ -222,7 +229,8 @@ class ParallelScansTest {
         runOnBoth("set work_mem = '64kB'");
         assertThat(
                         compare(
-                                "select greatest(id, 100000) + 0, sum(amount) from sale group by 1 order by 1"))
+                                "select greatest(id, 100000) + 0, sum(amount) from sale group by 1"
+                                        + " order by 1"))
                 .contains(PARALLEL);
         assertThat(compare("select repeat(w, 500), count(*) from word group by 1 order by 1"))
                 .contains(ABANDONED);
@@ -304,9 +312,12 @@ class ParallelScansTest {
     void anotherNode_usesTheSessionsArgumentsAndTimeZone() {
         run(parallel, OFFLOAD);
         runOnBoth(
-                "set plan_cache_mode = force_generic_plan; set enable_hashjoin = off; set enable_mergejoin = off");
+                "set plan_cache_mode = force_generic_plan; set enable_hashjoin = off; set"
+                        + " enable_mergejoin = off");
         runOnBoth(
-                "prepare z(int[]) as select sold::date, max(sold::text), count(name) from sale left join shop on shop.id = shop + 1 where shop + 0 = any ($1) and sold < now() group by 1");
+                "prepare z(int[]) as select sold::date, max(sold::text), count(name) from sale left"
+                    + " join shop on shop.id = shop + 1 where shop + 0 = any ($1) and sold < now()"
+                    + " group by 1");
         for (var zone : List.of("'Asia/Kathmandu'", "-7.5", "'CET-1CEST'")) {
             runOnBoth("set time zone " + zone);
             assertThat(compare("execute z('{1,2,3}')")).containsPattern(REMOTE);

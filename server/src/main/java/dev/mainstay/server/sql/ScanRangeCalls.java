@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries the ranges of parallel scans between members, among the requests about sessions. A request
-/// begins with the sender's build, because only the same code is certain to compute the same rows. Any other
-/// build takes it for an unknown request about sessions, and answers with the byte 0. Thread-safe.
+/// Carries the ranges of parallel scans between members, among the requests about sessions. A
+/// request begins with the sender's build, because only the same code is certain to compute the
+/// same rows. Any other build takes it for an unknown request about sessions, and answers with the
+/// byte 0. Thread-safe.
 record ScanRangeCalls(Gateway gateway, LeaderLink link) implements ScanHelpers {
 
     private static final Logger LOG = LoggerFactory.getLogger(ScanRangeCalls.class);
@@ -32,7 +33,8 @@ record ScanRangeCalls(Gateway gateway, LeaderLink link) implements ScanHelpers {
     private static final byte DECLINED = 0;
     private static final byte COMPUTED = 1;
 
-    /// Returns a handler that computes the ranges of other members, and passes all other requests to the sessions.
+    /// Returns a handler that computes the ranges of other members, and passes all other requests
+    /// to the sessions.
     static UnaryOperator<byte[]> handler(SqlEngine engine, Sessions sessions) {
         var ranges = engine.rangeServer(sessions);
         return request -> {

@@ -31,8 +31,8 @@ public final class StepStatistics {
     public boolean isOnDisk;
     public long kilobytes;
 
-    /// For the step above a parallel scan: its plan, the workers that it got, and the ranges that other
-    /// nodes have computed.
+    /// For the step above a parallel scan: its plan, the workers that it got, and the ranges that
+    /// other nodes have computed.
     public @Nullable Gather gather;
 
     public int workers;

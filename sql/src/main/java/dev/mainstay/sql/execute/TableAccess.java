@@ -48,13 +48,14 @@ public interface TableAccess {
         return false;
     }
 
-    /// Takes the locks of a shareable scan, and divides its keys into at most `count` ranges in
-    /// key order. Returns none if the keys are not one range.
+    /// Takes the locks of a shareable scan, and divides its keys into at most `count` ranges in key
+    /// order. Returns none if the keys are not one range.
     default List<KeyRange> split(Plan scan, int count, Execution execution) {
         throw new AssertionError("no tables here");
     }
 
-    /// Returns the tables of a database as they are in a committed state, for reading on any thread.
+    /// Returns the tables of a database as they are in a committed state, for reading on any
+    /// thread.
     ///
     /// @param divided the scan that reads only `range`
     default TableAccess at(PastState state, int database, Plan divided, KeyRange range) {

@@ -2,8 +2,8 @@ package dev.mainstay.sql.function;
 
 import org.jspecify.annotations.Nullable;
 
-/// An aggregate function: it creates the [State] of one group. Spilling is left to the
-/// executor, which adds values in any order unless the call has an ORDER BY.
+/// An aggregate function: it creates the [State] of one group. Spilling is left to the executor,
+/// which adds values in any order unless the call has an ORDER BY.
 @FunctionalInterface
 public interface Aggregate {
 

@@ -22,6 +22,7 @@ public interface ScanHelpers {
     /// Returns the names of the other members. Sends no request.
     List<String> members();
 
-    /// Has a member compute one range. Returns null if the member declines, runs another build, or does not answer in time.
+    /// Has a member compute one range. Returns null if the member declines, runs another build, or
+    /// does not answer in time.
     byte @Nullable [] scanRange(String member, byte[] request);
 }

@@ -162,7 +162,8 @@ final class IndexScan implements Rows {
         return source.scan(span.from(), span.to(), plan.isBackward());
     }
 
-    /// Returns the keys of the only cursor that the scan would open, or null if it has none or several.
+    /// Returns the keys of the only cursor that the scan would open, or null if it has none or
+    /// several.
     @Nullable Span onlySpan() {
         seeks.start();
         var prefix = seeks.next();

@@ -14,8 +14,8 @@ import java.util.Queue;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Divides a key range into parts of similar size, by halving the largest part again and again.
-/// The store's estimates only choose the borders: the parts always cover the range exactly.
+/// Divides a key range into parts of similar size, by halving the largest part again and again. The
+/// store's estimates only choose the borders: the parts always cover the range exactly.
 final class KeyRangeSplitter {
 
     /// The store cannot tell the sizes of smaller ranges apart.

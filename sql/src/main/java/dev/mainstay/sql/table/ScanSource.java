@@ -37,7 +37,8 @@ final class ScanSource {
     /// The columns that are read as text, because their types are gone or have changed.
     private final BitSet asText = new BitSet();
 
-    /// One range of a parallel scan, which replaces the bounds of the scan's only cursor; else null.
+    /// One range of a parallel scan, which replaces the bounds of the scan's only cursor; else
+    /// null.
     private @Nullable KeyRange range;
 
     private ScanSource(

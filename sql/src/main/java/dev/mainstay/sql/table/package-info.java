@@ -1,7 +1,7 @@
 /// Scans, locks and writes stored tables through a `txn.Transaction`, with all constraints and
 /// triggers. Start at [StoredTables], which the executor calls as its `TableAccess`; a node that
-/// writes or locks calls back into the executor for its input rows. Everything but the ranges
-/// of a parallel scan runs on the statement's thread.
+/// writes or locks calls back into the executor for its input rows. Everything but the ranges of a
+/// parallel scan runs on the statement's thread.
 ///
 /// - Storage layout: [TableLayout], [TableLayouts], [IndexKeys], [EtcdKeys], [IndexEntryBuilder],
 ///   [RowNumbers].

@@ -16,8 +16,8 @@ public final class CommittedCursor implements KeyCursor {
         this.stored = stored;
     }
 
-    /// Returns the snapshot's view if reading a range there equals [Transaction#scan], else null: the
-    /// transaction must not have written in the range, and must keep no read set.
+    /// Returns the snapshot's view if reading a range there equals [Transaction#scan], else null:
+    /// the transaction must not have written in the range, and must keep no read set.
     public static @Nullable ReadView view(Transaction transaction, byte[] from, byte[] to) {
         boolean isPlain =
                 (transaction.isolation() != Isolation.SERIALIZABLE || transaction.isReadOnly())

@@ -4,10 +4,9 @@
 /// - Entry points: [TransactionManager] begins and commits transactions; [ReplicatedStore] is what
 ///   the server or a test provides underneath; [Feature] gates new formats.
 /// - Reading: [TransactionSnapshots], [StatementSnapshot], [MergedCursor], [KeyCursor],
-///   [CommittedCursor],
-///   [StoredRow], [NewestRows], [Isolation], [Recency], [ReadProof], [LeaderSnapshots],
-///   [ExportedSnapshots], [SharedView], [ReplayControl], [SnapshotTooOld], [PastState],
-///   [PointInTime], [LargeObjectDescriptors].
+///   [CommittedCursor], [StoredRow], [NewestRows], [Isolation], [Recency], [ReadProof],
+///   [LeaderSnapshots], [ExportedSnapshots], [SharedView], [ReplayControl], [SnapshotTooOld],
+///   [PastState], [PointInTime], [LargeObjectDescriptors].
 /// - Writing: [WriteBuffer], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
 ///   [PrivateRanges], [PrivateRange], [DeadRanges], [RetainedRanges], [ReadRanges],
 ///   [SpilledEffects], [BufferedEffects], [BeforeImages].

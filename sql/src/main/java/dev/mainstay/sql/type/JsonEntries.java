@@ -3,7 +3,8 @@ package dev.mainstay.sql.type;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The keys and values of a [Json.Members]. Those of a stored row are parsed only when they are needed. Thread-safe.
+/// The keys and values of a [Json.Members]. Those of a stored row are parsed only when they are
+/// needed. Thread-safe.
 public interface JsonEntries {
 
     String[] keys();

@@ -91,9 +91,9 @@ final class GroupShape {
         return states;
     }
 
-    /// Returns the keys and states of a partial row, or null for an ordinary input row. A partial row
-    /// stands for the rows of one group in one range of a parallel scan. Its only column is an array,
-    /// which no SQL value is.
+    /// Returns the keys and states of a partial row, or null for an ordinary input row. A partial
+    /// row stands for the rows of one group in one range of a parallel scan. Its only column is an
+    /// array, which no SQL value is.
     private static @Nullable Object @Nullable [] partialOf(@Nullable Object[] row) {
         return row.length == 1 && row[0] instanceof Object[] partial ? partial : null;
     }

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Set;
 
 /// Tests whether a [Fragment] gives the same rows when it runs by ranges, on other threads, and
-/// perhaps twice. Built-in functions that need their session pass here, and are caught by [WorkerEnv].
+/// perhaps twice. Built-in functions that need their session pass here, and are caught by
+/// [WorkerEnv].
 final class FragmentSafety {
 
     private FragmentSafety() {}

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// The input of an aggregate or a top-N sort that runs in parallel; PostgreSQL's counterpart is
 /// `nodeGather.c`. Belongs to the session's thread, which computes ranges like any worker.
 ///
-/// It returns the results of the ranges **in key order**, whoever has computed them. For a range without a
-/// result it returns the range's ordinary input rows, which the step above accepts too. So the step gives the
-/// rows and the error that it would give serially.
+/// It returns the results of the ranges **in key order**, whoever has computed them. For a range
+/// without a result it returns the range's ordinary input rows, which the step above accepts too.
+/// So the step gives the rows and the error that it would give serially.
 public final class GatherRows implements Rows {
 
     private final Gather gather;
@@ -170,8 +170,8 @@ public final class GatherRows implements Rows {
         }
     }
 
-    /// Starts a virtual thread for each request that may be in flight. Nobody waits for these threads to end, so they
-    /// use nothing that [#close] changes.
+    /// Starts a virtual thread for each request that may be in flight. Nobody waits for these
+    /// threads to end, so they use nothing that [#close] changes.
     private void askNodes() {
         var request = RangeRequest.encode(fragment, execution);
         if (request == null) {

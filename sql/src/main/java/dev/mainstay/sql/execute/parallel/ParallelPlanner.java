@@ -38,7 +38,8 @@ public final class ParallelPlanner {
 
     private ParallelPlanner() {}
 
-    /// Returns how to run the steps below an aggregate or a sort in parallel, or null to run them serially.
+    /// Returns how to run the steps below an aggregate or a sort in parallel, or null to run them
+    /// serially.
     public static @Nullable Gather plan(Plan step, Execution execution) {
         var fragment = Fragment.of(step);
         if (fragment == null
@@ -119,8 +120,8 @@ public final class ParallelPlanner {
                 analyzed == null ? 0 : (double) analyzed.rows() * ROW_BYTES);
     }
 
-    /// Returns whether the hash tables may fit into memory, since a range never spills. The number of
-    /// groups is only a guess unless the keys are columns.
+    /// Returns whether the hash tables may fit into memory, since a range never spills. The number
+    /// of groups is only a guess unless the keys are columns.
     private static boolean fits(Fragment fragment, Execution execution) {
         long limit = execution.memory().hashWork();
         if (fragment.top() instanceof Plan.Aggregate groups
@@ -135,8 +136,8 @@ public final class ParallelPlanner {
         return plan.cost().rows() * (HASHED_BYTES + plan.cost().width());
     }
 
-    /// Returns the members that may help. Each would have to build the tables of hash joins for itself, and none
-    /// knows the transaction's changes to the catalog.
+    /// Returns the members that may help. Each would have to build the tables of hash joins for
+    /// itself, and none knows the transaction's changes to the catalog.
     private static List<String> nodes(Fragment fragment, Execution execution) {
         var env = execution.env();
         return "on".equals(env.setting("ha.parallel_nodes"))

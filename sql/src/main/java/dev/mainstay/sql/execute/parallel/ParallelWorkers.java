@@ -27,8 +27,8 @@ final class ParallelWorkers {
         return PROCESSORS;
     }
 
-    /// Starts a worker unless `limit` workers are running. Returns null if it did not, else a future that
-    /// completes when the worker no longer counts as running.
+    /// Starts a worker unless `limit` workers are running. Returns null if it did not, else a
+    /// future that completes when the worker no longer counts as running.
     static @Nullable Future<?> tryStart(int limit, Runnable work) {
         if (RUNNING.getAndUpdate(running -> running < limit ? running + 1 : running) >= limit) {
             return null;
@@ -49,7 +49,8 @@ final class ParallelWorkers {
         }
     }
 
-    /// Waits for a worker whose ranges were abandoned, and has it notice that within a long function call too.
+    /// Waits for a worker whose ranges were abandoned, and has it notice that within a long
+    /// function call too.
     static void awaitAbandoned(Future<?> worker) {
         if (worker.isDone()) {
             return;

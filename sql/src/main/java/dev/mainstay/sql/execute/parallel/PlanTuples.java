@@ -18,8 +18,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the records of a plan to nested arrays of values and back, for another node of the same
-/// build. It follows the declared types of the records' components, so a new kind of expression needs no
-/// code here, and no message can name a class. Tables and indexes go by oid.
+/// build. It follows the declared types of the records' components, so a new kind of expression
+/// needs no code here, and no message can name a class. Tables and indexes go by oid.
 final class PlanTuples {
 
     /// Thrown for a part that would not mean the same on another node.
@@ -33,11 +33,13 @@ final class PlanTuples {
                     Expr.class.getPackageName(),
                     Formats.class.getPackageName());
 
-    /// The components that hold operators. Each node numbers the operators under collations in its own way.
+    /// The components that hold operators. Each node numbers the operators under collations in its
+    /// own way.
     private static final Set<String> OPERATORS =
             Set.of("operator", "operators", "equality", "equalities");
 
-    /// Identifies a record by its name and its components, so that a record of another shape is refused.
+    /// Identifies a record by its name and its components, so that a record of another shape is
+    /// refused.
     private static final ClassValue<Integer> TAGS =
             new ClassValue<>() {
                 @Override

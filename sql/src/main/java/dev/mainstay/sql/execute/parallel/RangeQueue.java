@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The ranges of one parallel scan, and who computes each. Thread-safe.
 ///
-/// Threads of this node take the ranges in order, and each other node begins at a place of its own, so
-/// that its cache keeps the same rows from scan to scan. When no range is left, threads of this node also take
-/// those that other nodes have not answered yet, and the first result counts. So nobody has to wait for
-/// another node.
+/// Threads of this node take the ranges in order, and each other node begins at a place of its own,
+/// so that its cache keeps the same rows from scan to scan. When no range is left, threads of this
+/// node also take those that other nodes have not answered yet, and the first result counts. So
+/// nobody has to wait for another node.
 final class RangeQueue {
 
     private static final long POLL_MILLIS = 10;
@@ -42,7 +42,8 @@ final class RangeQueue {
     /// The number of threads that ask other nodes and that this node waits for.
     private int awaited;
 
-    /// @param bytesMax while the results take more, only the range that the session waits for is begun
+    /// @param bytesMax while the results take more, only the range that the session waits for is
+    ///   begun
     RangeQueue(int count, long bytesMax) {
         owners = new Owner[count];
         Arrays.fill(owners, Owner.NOBODY);
@@ -111,7 +112,8 @@ final class RangeQueue {
         }
     }
 
-    /// Ends an attempt. If an attempt that was still wanted has failed, the others would probably fail too, and all stop.
+    /// Ends an attempt. If an attempt that was still wanted has failed, the others would probably
+    /// fail too, and all stop.
     ///
     /// @param rows null if the attempt was abandoned
     void finish(int range, @Nullable List<@Nullable Object[]> rows, boolean isRemote) {

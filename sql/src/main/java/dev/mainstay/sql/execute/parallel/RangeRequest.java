@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The messages by which another node computes one range. A request has everything that the rows depend
-/// on, so the other node needs no session: privileges were checked by the asking node, and the policies of
-/// row level security are filters in the plan. [RangeServer] reads it.
+/// The messages by which another node computes one range. A request has everything that the rows
+/// depend on, so the other node needs no session: privileges were checked by the asking node, and
+/// the policies of row level security are filters in the plan. [RangeServer] reads it.
 final class RangeRequest {
 
     /// Requests and answers pass the event loop, which larger messages would hold up.

@@ -23,8 +23,9 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Computes ranges for the parallel scans of other nodes. It reads this node's store as of the asking
-/// statement's revision, and declines whenever it could not give exactly that statement's rows. Thread-safe.
+/// Computes ranges for the parallel scans of other nodes. It reads this node's store as of the
+/// asking statement's revision, and declines whenever it could not give exactly that statement's
+/// rows. Thread-safe.
 ///
 /// @param catalogs returns this node's newest catalog of a database
 public record RangeServer(

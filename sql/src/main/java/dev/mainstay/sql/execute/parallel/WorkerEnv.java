@@ -14,9 +14,9 @@ import dev.mainstay.sql.type.ObjectNames;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// What a function gets for its session while it runs in a [RangeRun]: only values that do not change
-/// during the statement. Any other request abandons the range, which the session's thread then runs
-/// itself. So no list of functions has to be right for a parallel scan to be safe.
+/// What a function gets for its session while it runs in a [RangeRun]: only values that do not
+/// change during the statement. Any other request abandons the range, which the session's thread
+/// then runs itself. So no list of functions has to be right for a parallel scan to be safe.
 final class WorkerEnv implements Env {
 
     private final Formats formats;

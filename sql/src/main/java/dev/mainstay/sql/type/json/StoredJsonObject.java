@@ -14,7 +14,8 @@ final class StoredJsonObject implements JsonEntries {
 
     private final byte[] text;
 
-    /// Races are harmless, for this field and the next: every thread would parse the same immutable object.
+    /// Races are harmless, for this field and the next: every thread would parse the same immutable
+    /// object.
     private Json.@Nullable Members parsed;
 
     private int searches;
