@@ -1,217 +1,75 @@
 package dev.mainstay.bench.load;
 
-import dev.mainstay.jepsen.cluster.MainstayCluster;
-import dev.mainstay.jepsen.cluster.PostgresServers;
+import static java.util.Map.entry;
+
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `bench/compare sql`: runs the same loads alternately on PostgreSQL and on three Mainstay nodes,
-/// all on this machine. PostgreSQL has two streaming standbys, one of which must have each commit
-/// on disk.
+/// `bench/compare sql`: runs the same loads by turns on three Mainstay nodes and on their
+/// opponents, all on this machine. The exit code is 1 if a load failed on any system.
 public final class CompareSql {
 
-    private static final Map<String, String> OPTIONS =
-            Map.of(
-                    "rounds", "3",
-                    "seconds", "10",
-                    "warmup", "20",
-                    "scale", "10",
-                    "clients", "1,16,64",
-                    "mode", "prepared",
-                    "loads", "");
+    static final Map<String, String> OPTIONS =
+            Map.ofEntries(
+                    entry("a", "postgres"),
+                    entry("loads", ""),
+                    entry("rounds", "3"),
+                    entry("bulk-rounds", "1"),
+                    entry("seconds", "10"),
+                    entry("warmup", "20"),
+                    entry("first-seconds", "20"),
+                    entry("query-limit", "20"),
+                    entry("scale", "10"),
+                    entry("warehouses", "4"),
+                    entry("clients", ""),
+                    entry("mode", "prepared"),
+                    entry("out", "target/compare-sql"));
 
-    private static final String UPDATE =
-            """
-            \\set aid random(1, 100000 * :scale)
-            UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :aid;
-            """;
-
-    private static final String QUEUE =
-            """
-            INSERT INTO job (task) VALUES ('send');
-            DELETE FROM job WHERE id = (SELECT id FROM job ORDER BY id
-                            LIMIT 1 FOR UPDATE SKIP LOCKED);
-            """;
-
-    private static final int WARMUP_CLIENTS = 16;
-
-    private final Options options;
-    private final ReportQueries reports;
-
-    /// For each load and client count, one pair of rates per round: PostgreSQL's, then Mainstay's.
-    private final Map<String, List<double[]>> rates = new LinkedHashMap<>();
-
-    /// Work that clients repeat for some seconds.
-    private interface Load {
-        double rate(SqlLoads side, int clients, int seconds) throws IOException;
-    }
-
-    private interface Measurement {
-        double rate(SqlLoads side) throws IOException;
-    }
-
-    private CompareSql(Options options) {
-        this.options = options;
-        reports = new ReportQueries(options.number("scale") * SqlLoads.ROWS_PER_SCALE);
-    }
+    private CompareSql() {}
 
     public static void main(String[] arguments) throws Exception {
-        new CompareSql(Options.orExit(arguments, OPTIONS)).run();
-    }
-
-    private void run() throws IOException {
-        try (var postgres = PostgresServers.start(2);
-                var mainstay = MainstayCluster.start(3, options.settings())) {
-            var primary = Map.of("PGHOST", "127.0.0.1", "PGPORT", "" + postgres.port(0));
-            var sides = List.of(side(primary), side(hosts(mainstay)));
-            var loads = loads();
-            var measurements = measurements(loads);
-            for (var side : sides) {
-                var _ = side.initialize();
-                var _ = side.psql("CREATE TABLE job (id bigserial PRIMARY KEY, task text)");
-                if (loads.keySet().stream().anyMatch(name -> name.startsWith("sysbench"))) {
-                    side.prepareSysbench();
-                }
-                for (var load : loads.values()) {
-                    var _ = load.rate(side, WARMUP_CLIENTS, options.number("warmup"));
-                }
-                if (measurements.keySet().stream().anyMatch(name -> name.startsWith("query"))) {
-                    reports.prepare(side);
-                }
-            }
-            for (int round = 1; round <= options.number("rounds"); round++) {
-                for (var measurement : measurements.entrySet()) {
-                    var pair = new double[2];
-                    // The order of the two sides alternates.
-                    for (int side : round % 2 == 0 ? List.of(1, 0) : List.of(0, 1)) {
-                        pair[side] = measurement.getValue().rate(sides.get(side));
-                    }
-                    add(round, measurement.getKey(), pair);
-                }
-            }
-        }
-        System.out.println(table());
-    }
-
-    private SqlLoads side(Map<String, String> address) {
-        return new SqlLoads(address, options.number("scale"), options.text("mode"));
-    }
-
-    static Map<String, String> hosts(MainstayCluster cluster) {
-        var hosts = new ArrayList<String>();
-        var ports = new ArrayList<String>();
-        for (int node = 0; node < cluster.size(); node++) {
-            hosts.add("127.0.0.1");
-            ports.add("" + cluster.sqlPort(node));
-        }
-        return Map.of(
-                "PGHOST", String.join(",", hosts),
-                "PGPORT", String.join(",", ports),
-                "PGTARGETSESSIONATTRS", "read-write");
-    }
-
-    private Map<String, Load> loads() throws IOException {
-        var all = new LinkedHashMap<String, Load>();
-        all.put("TPC-B", (side, clients, seconds) -> side.builtin("tpcb-like", clients, seconds));
-        all.put(
-                "update of one row",
-                (side, clients, seconds) -> side.script(UPDATE, clients, seconds));
-        all.put(
-                "select of one row",
-                (side, clients, seconds) -> side.builtin("select-only", clients, seconds));
-        all.put("job queue", (side, clients, seconds) -> side.script(QUEUE, clients, seconds));
-        for (var test : List.of("oltp_read_only", "oltp_read_write")) {
-            all.put(
-                    "sysbench " + test,
-                    (side, clients, seconds) -> side.sysbench(test, clients, seconds));
-        }
-        all.keySet().removeIf(name -> !name.contains(options.text("loads")));
-        if (!SqlLoads.hasSysbench() && all.keySet().removeIf(name -> name.startsWith("sysbench"))) {
+        var options = Options.orExit(arguments, OPTIONS);
+        var suites = new SqlSuites(options).selected();
+        if (!SqlLoads.hasSysbench() && suites.removeIf(suite -> suite.name().equals("sysbench"))) {
             System.out.println("sysbench is not installed, so its loads are left out");
         }
-        return all;
-    }
-
-    private Map<String, Measurement> measurements(Map<String, Load> loads) {
-        var all = new LinkedHashMap<String, Measurement>();
-        loads.forEach((name, load) -> {
-            for (var clients : options.text("clients").split(",", -1)) {
-                all.put(
-                        name + ", " + clients,
-                        side ->
-                                load.rate(
-                                        side,
-                                        Integer.parseInt(clients),
-                                        options.number("seconds")));
+        if (suites.isEmpty()) {
+            System.err.println("no load is selected by --loads " + options.text("loads"));
+            System.exit(2);
+        }
+        var systems = new ArrayList<SqlSystem>();
+        boolean hasFailed;
+        try {
+            for (var product : (options.text("a") + ",mainstay").split(",", -1)) {
+                systems.add(SqlSystem.start(product, options));
             }
-        });
-        for (var query : ReportQueries.ALL) {
-            if (query.name().contains(options.text("loads"))) {
-                all.put(query.name(), side -> reports.rate(side, query));
+            var command = "bench/compare sql " + String.join(" ", arguments);
+            hasFailed = run(suites, systems, command, Path.of(options.text("out")));
+        } finally {
+            for (var system : systems) {
+                system.close();
             }
         }
-        var bulk = new LinkedHashMap<String, Measurement>();
-        bulk.put("bulk: pgbench -i", SqlLoads::initialize);
-        bulk.put(
-                "bulk: CREATE TABLE AS",
-                side ->
-                        side.bulk(
-                                "DROP TABLE IF EXISTS copied",
-                                "CREATE TABLE copied AS TABLE pgbench_accounts"));
-        bulk.put(
-                "bulk: CREATE INDEX",
-                side ->
-                        side.bulk(
-                                "DROP INDEX IF EXISTS by_branch",
-                                "CREATE INDEX by_branch ON pgbench_accounts (bid, aid DESC)"));
-        bulk.put(
-                "bulk: COPY TO",
-                side ->
-                        side.bulk(
-                                "DROP INDEX IF EXISTS by_branch",
-                                "\\copy pgbench_accounts TO /dev/null"));
-        bulk.put(
-                "bulk: UPDATE of all rows",
-                side ->
-                        side.bulk(
-                                "DROP TABLE IF EXISTS copied",
-                                "UPDATE pgbench_accounts SET abalance = abalance + 1"));
-        bulk.keySet().removeIf(name -> !name.contains(options.text("loads")));
-        all.putAll(bulk);
-        return all;
+        System.exit(hasFailed ? 1 : 0);
     }
 
-    private void add(int round, String name, double[] measured) {
-        rates.computeIfAbsent(name, _ -> new ArrayList<>()).add(measured);
-        System.out.printf(
-                "round %d  %-30s PostgreSQL %,9.0f/s  Mainstay %,9.0f/s  %.2f%n",
-                round, name, measured[0], measured[1], measured[1] / measured[0]);
-    }
-
-    private String table() {
-        var text =
-                new StringBuilder(
-                        "| load, clients | PostgreSQL | Mainstay | ratio |\n|---|---|---|---|\n");
-        rates.forEach((name, rounds) ->
-                text.append(
-                        "| %s | %,.0f/s | %,.0f/s | %.2f |%n"
-                                .formatted(
-                                        name,
-                                        median(rounds.stream().mapToDouble(r -> r[0]).toArray()),
-                                        median(rounds.stream().mapToDouble(r -> r[1]).toArray()),
-                                        median(
-                                                rounds.stream()
-                                                        .mapToDouble(r -> r[1] / r[0])
-                                                        .toArray()))));
-        return text.toString();
-    }
-
-    static double median(double[] values) {
-        Arrays.sort(values);
-        return values[values.length / 2];
+    /// Runs the suites, and returns whether a load has failed.
+    private static boolean run(
+            List<SqlSuite> suites, List<SqlSystem> systems, String command, Path out)
+            throws IOException, InterruptedException {
+        var names = systems.stream().map(SqlSystem::name).toList();
+        var rounds = new SqlRounds(systems);
+        var results = new ArrayList<SqlResult>();
+        for (var suite : suites) {
+            results.addAll(rounds.run(suite));
+            // A run that is interrupted keeps the suites that have ended.
+            new SqlReport(command, names, results).write(out);
+        }
+        System.out.println(new SqlReport(command, names, results).markdown());
+        System.out.println("The page, the plot and the tables are in " + out.toAbsolutePath());
+        return results.stream().anyMatch(SqlResult::hasFailed);
     }
 }

@@ -6,6 +6,7 @@ import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import dev.mainstay.jepsen.cluster.link.LinkTable;
 import dev.mainstay.jepsen.cluster.link.Relays;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -47,12 +48,9 @@ public final class ReplicationCost {
     private ReplicationCost(Options options, MainstayCluster cluster, PostgresServers postgres) {
         this.options = options;
         int scale = options.number("scale");
-        primary = new SqlLoads(CompareSql.hosts(cluster), scale, "prepared");
-        subscriber =
-                new SqlLoads(
-                        Map.of("PGHOST", "127.0.0.1", "PGPORT", "" + postgres.port(0)),
-                        scale,
-                        "prepared");
+        var ports = IntStream.range(0, 3).mapToObj(cluster::sqlPort).toList();
+        primary = new SqlLoads(ports, scale, "prepared");
+        subscriber = new SqlLoads(List.of(postgres.port(0)), scale, "prepared");
     }
 
     public static void main(String[] arguments) throws Exception {
@@ -109,11 +107,12 @@ public final class ReplicationCost {
         }
         System.out.printf(
                 "median ratios: archive %.2f, subscriber %.2f%n",
-                CompareSql.median(archiving), CompareSql.median(subscribed));
+                SqlResult.median(archiving), SqlResult.median(subscribed));
     }
 
     private double rate() throws IOException {
-        return primary.builtin("tpcb-like", options.number("clients"), options.number("seconds"));
+        return primary.builtin("tpcb-like", options.number("clients"), options.number("seconds"))
+                .perSecond();
     }
 
     /// Leaves out the first base backup. The log is archived several times within the round.
@@ -203,7 +202,7 @@ public final class ReplicationCost {
                 "lag behind %d ms each way, at %.0f transactions/s: median %.0f ms, longest %.0f"
                         + " ms%n",
                 options.number("delay-millis"),
-                load.join(),
+                load.join().perSecond(),
                 millis.get(millis.size() / 2),
                 millis.getLast());
     }

@@ -1,93 +1,91 @@
 package dev.mainstay.bench.load;
 
+import dev.mainstay.bench.load.SqlSuite.Work;
+
+import org.HdrHistogram.Histogram;
+
 import java.io.IOException;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/// The queries of `bench/compare sql` that read many rows: reports over the sales of a shop. Every
-/// run of a query, on either system, must give the same answer.
+/// Times queries that read many rows. Every run of a query, on every system, must give the answer
+/// of its first run.
 final class ReportQueries {
 
     /// @param name the name of the load, which `--loads` selects by
     record Query(String name, String text) {}
 
-    static final List<Query> ALL =
-            List.of(
-                    query("count with a filter", "SELECT count(*) FROM sale WHERE amount < 400"),
-                    query(
-                            "few groups",
-                            "SELECT state, count(*), sum(amount), round(avg(amount), 2) FROM sale"
-                                    + " GROUP BY state ORDER BY state"),
-                    query(
-                            "many groups",
-                            "SELECT buyer, sum(amount) FROM sale GROUP BY buyer ORDER BY 2 DESC, 1"
-                                    + " LIMIT 5"),
-                    query(
-                            "join",
-                            "SELECT region, sum(amount) FROM sale JOIN buyer ON buyer.id ="
-                                    + " sale.buyer GROUP BY region ORDER BY region"),
-                    query(
-                            "by month",
-                            "SELECT date_trunc('month', sold AT TIME ZONE 'UTC') AS month, count(*)"
-                                    + " FROM sale GROUP BY month ORDER BY month"),
-                    query(
-                            "jsonb filter",
-                            "SELECT count(*) FROM sale WHERE extra ->> 'payment' = 'p2'"),
-                    query("largest rows", "SELECT id FROM sale ORDER BY amount DESC, id LIMIT 25"),
-                    query(
-                            "index range",
-                            "SELECT sum(amount) FROM sale WHERE buyer BETWEEN 5000 AND 6999"),
-                    query(
-                            "window",
-                            "SELECT count(*) FROM (SELECT rank() OVER (PARTITION BY buyer ORDER BY"
-                                    + " sold) AS nth FROM sale) ranked WHERE nth = 1"),
-                    query("LIKE", "SELECT count(*) FROM buyer WHERE email LIKE '%fe0%'"));
+    private final Duration limit;
+    private final Map<Query, List<String>> answers = new HashMap<>();
 
-    private static final String TABLES =
-            """
-            CREATE TABLE buyer (id int PRIMARY KEY, email text NOT NULL, region text NOT NULL);
-            CREATE TABLE sale (id bigint PRIMARY KEY, buyer int NOT NULL, sold timestamptz NOT NULL,
-                amount numeric(10, 2) NOT NULL, state text NOT NULL, extra jsonb NOT NULL);
-            INSERT INTO buyer SELECT n, md5(n::text) || '@example.org', 'r' || mod(n, 50)
-                FROM generate_series(1, :sales / 10) n;
-            INSERT INTO sale SELECT n, 1 + mod(n * 104729, :sales / 10),
-                to_timestamp(1700000000 + n * 31), mod(n * 37, 80000) * 0.01,
-                ('{open,paid,shipped,returned}'::text[])[1 + mod(n, 4)],
-                jsonb_build_object('payment', 'p' || mod(n, 6), 'lines', mod(n, 7))
-                FROM generate_series(1::bigint, :sales) n;
-            CREATE INDEX ON sale (buyer);
-            """;
-
-    private final int sales;
-    private final Map<Query, String> answers = new HashMap<>();
-
-    ReportQueries(int sales) {
-        this.sales = sales;
+    /// @param limit the time after which a run of a query fails
+    ReportQueries(Duration limit) {
+        this.limit = limit;
     }
 
-    private static Query query(String name, String text) {
-        return new Query("query: " + name, text);
+    /// Splits a file in which each query follows a line `-- name: NAME`.
+    static List<Query> parse(String file) {
+        return Stream.of(file.split("(?m)^-- name: ", -1))
+                .skip(1)
+                .map(part -> part.split("\n", 2))
+                .map(lines -> new Query(lines[0], lines[1].strip()))
+                .toList();
     }
 
-    /// Creates the tables on one system, and warms it up with every query.
-    void prepare(SqlLoads side) throws IOException {
-        var _ = side.psql(TABLES.replace(":sales", "" + sales));
-        var _ = side.psql("VACUUM ANALYZE buyer, sale");
-        for (var query : ALL) {
-            var _ = rate(side, query);
+    /// Runs a query at least once, and again until the time is up. Connecting is not timed.
+    Work repeat(SqlLoads side, Query query, Duration time) throws IOException {
+        // The socket's timeout ends the wait for a server that ignores the statement's.
+        try (var connection = side.connect(limit.plusSeconds(10));
+                var statement = connection.createStatement()) {
+            statement.execute("SET statement_timeout = " + limit.toMillis());
+            var micros = new Histogram(3);
+            long spent = 0;
+            do {
+                long began = System.nanoTime();
+                var answer = rows(statement, query);
+                long nanos = System.nanoTime() - began;
+                check(query, answer);
+                micros.recordValue(nanos / 1000);
+                spent += nanos;
+            } while (spent < time.toNanos());
+            long runs = micros.getTotalCount();
+            return new Work(runs, 1e9 * runs / spent, micros.getValueAtPercentile(99) / 1e3);
+        } catch (SQLException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
-    /// Runs a query once, and returns the rows of `sale` per second.
-    double rate(SqlLoads side, Query query) throws IOException {
-        long began = System.nanoTime();
-        var answer = side.psql(query.text());
-        long nanos = System.nanoTime() - began;
-        var first = answers.putIfAbsent(query, answer);
-        if (first != null && !first.equals(answer)) {
-            throw new IOException("%s gave %s, and then %s".formatted(query.name(), first, answer));
+    private static List<String> rows(Statement statement, Query query) throws SQLException {
+        var rows = new ArrayList<String>();
+        try (var result = statement.executeQuery(query.text())) {
+            int columns = result.getMetaData().getColumnCount();
+            while (result.next()) {
+                var row = new ArrayList<String>();
+                for (int column = 1; column <= columns; column++) {
+                    row.add(String.valueOf(result.getString(column)));
+                }
+                rows.add(String.join("|", row));
+            }
         }
-        return 1e9 * sales / nanos;
+        return rows;
+    }
+
+    void check(Query query, List<String> answer) throws IOException {
+        var first = answers.computeIfAbsent(query, _ -> answer);
+        for (int row = 0; row < Math.max(first.size(), answer.size()); row++) {
+            var expected = row < first.size() ? first.get(row) : "no row";
+            var actual = row < answer.size() ? answer.get(row) : "no row";
+            if (!expected.equals(actual)) {
+                throw new IOException(
+                        "wrong answer\nrow %d is %s, but was %s in the first run"
+                                .formatted(row + 1, actual, expected));
+            }
+        }
     }
 }

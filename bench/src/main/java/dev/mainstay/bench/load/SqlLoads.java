@@ -1,117 +1,183 @@
 package dev.mainstay.bench.load;
 
+import dev.mainstay.bench.load.SqlSuite.Work;
+import dev.mainstay.jepsen.cluster.Directories;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
+
+import org.HdrHistogram.Histogram;
+
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/// Runs the loads of [CompareSql] on one system, with pgbench, psql and sysbench. Each load returns
-/// a rate: transactions per second, or rows per second for bulk work.
+/// Runs pgbench, psql, sysbench and JDBC on the primary of one system.
 final class SqlLoads {
 
     private static final Pattern PGBENCH_RATE = Pattern.compile("tps = ([0-9.]+) \\(without");
+    private static final Pattern SYSBENCH_COUNT = Pattern.compile("transactions: +([0-9]+)");
     private static final Pattern SYSBENCH_RATE = Pattern.compile("transactions:.*\\(([0-9.]+) per");
-    static final int ROWS_PER_SCALE = 100_000;
+    private static final Pattern SYSBENCH_P99 = Pattern.compile("99th percentile: +([0-9.]+)");
 
-    private final Map<String, String> environment;
+    /// How long after its planned end a load of several clients counts as stuck.
+    private static final Duration GRACE = Duration.ofMinutes(1);
+
+    private final List<Integer> ports;
     private final int scale;
     private final String mode;
 
-    /// @param address libpq's variables that lead to the primary
+    /// @param ports the servers on 127.0.0.1, one of which is the primary
     /// @param mode pgbench's query mode
-    SqlLoads(Map<String, String> address, int scale, String mode) {
-        environment = new HashMap<>(address);
-        environment.putAll(Map.of("PGUSER", "postgres", "PGDATABASE", "postgres"));
+    SqlLoads(List<Integer> ports, int scale, String mode) {
+        this.ports = List.copyOf(ports);
         this.scale = scale;
         this.mode = mode;
     }
 
+    SqlLoads inMode(String other) {
+        return new SqlLoads(ports, scale, other);
+    }
+
     /// Creates and fills pgbench's tables.
-    double initialize() throws IOException {
-        return rowsPerSecond(List.of("pgbench", "-iq", "-s", "" + scale));
+    Work initialize() throws IOException {
+        return timed(List.of("pgbench", "-iq", "-s", "" + scale), "");
     }
 
-    /// Times a statement that handles every row of `pgbench_accounts`.
-    ///
-    /// @param before a statement that runs first, and is not timed
-    double bulk(String before, String statement) throws IOException {
-        var _ = psql(before);
-        return rowsPerSecond(List.of("psql", "-Xq", "-c", statement));
+    /// Times a script of psql, which may use the variable `scale`.
+    Work timed(String script) throws IOException {
+        return timed(psqlLine("-f", "-"), script);
     }
 
-    String psql(String statement) throws IOException {
-        return run(List.of("psql", "-XAtq", "-c", statement), "").strip();
+    /// Runs statements as one query string, and returns the rows of all.
+    String psql(String statements) throws IOException {
+        return run(psqlLine("-c", statements), "", bulkLimit()).strip();
+    }
+
+    private List<String> psqlLine(String option, String value) {
+        return List.of("psql", "-XAtq", "-vON_ERROR_STOP=1", "-vscale=" + scale, option, value);
+    }
+
+    /// @param patience how long the connection waits for an answer
+    Connection connect(Duration patience) throws SQLException {
+        var hosts = ports.stream().map(p -> "127.0.0.1:" + p).collect(Collectors.joining(","));
+        return DriverManager.getConnection(
+                "jdbc:postgresql://%s/postgres?user=postgres&targetServerType=primary&socketTimeout=%d"
+                        .formatted(hosts, patience.toSeconds()));
     }
 
     /// Runs one of pgbench's own scripts.
-    double builtin(String name, int clients, int seconds) throws IOException {
+    Work builtin(String name, int clients, int seconds) throws IOException {
         return pgbench(List.of("-b", name), "", clients, seconds);
     }
 
-    double script(String text, int clients, int seconds) throws IOException {
+    Work script(String text, int clients, int seconds) throws IOException {
         return pgbench(List.of("-s", "" + scale, "-f", "-"), text, clients, seconds);
     }
 
-    private double pgbench(List<String> script, String input, int clients, int seconds)
+    private Work pgbench(List<String> script, String input, int clients, int seconds)
             throws IOException {
-        var line = new ArrayList<>(List.of("pgbench", "-n", "-M", mode, "-T", "" + seconds));
-        line.addAll(List.of("-c", "" + clients, "-j", "" + Math.min(clients, 2)));
-        line.addAll(script);
-        var said = run(line, input);
-        if (!said.contains("failed transactions: 0 ")) {
-            throw new IOException(said);
+        var logs = Directories.temporary("pgbench");
+        try {
+            var line = new ArrayList<>(List.of("pgbench", "-n", "-M", mode, "-T", "" + seconds));
+            line.addAll(List.of("-c", "" + clients, "-j", "" + Math.min(clients, 2)));
+            line.addAll(List.of("--log", "--log-prefix=" + logs.resolve("log")));
+            line.addAll(script);
+            var said = run(line, input, GRACE.plusSeconds(seconds));
+            if (!said.contains("failed transactions: 0 ")) {
+                throw new IOException("transactions failed\n" + said);
+            }
+            var micros = latencies(logs);
+            return new Work(
+                    micros.getTotalCount(),
+                    number(PGBENCH_RATE, said),
+                    micros.getValueAtPercentile(99) / 1e3);
+        } finally {
+            Directories.delete(logs);
         }
-        return rate(PGBENCH_RATE, said);
+    }
+
+    /// Reads pgbench's logs. A line is a transaction, and its third field the microseconds.
+    static Histogram latencies(Path folder) throws IOException {
+        var micros = new Histogram(3);
+        try (var files = Files.newDirectoryStream(folder)) {
+            for (var file : files) {
+                try (var lines = Files.lines(file)) {
+                    lines.forEach(
+                            line -> micros.recordValue(Long.parseLong(line.split(" ", 4)[2])));
+                }
+            }
+        }
+        return micros;
     }
 
     static boolean hasSysbench() throws IOException {
-        return ExternalCommand.run(
-                        List.of("sh", "-c", "command -v sysbench"), Duration.ofMinutes(1))
-                .succeeded();
+        return ExternalCommand.run(List.of("sh", "-c", "command -v sysbench"), GRACE).succeeded();
     }
 
-    void prepareSysbench() throws IOException {
-        var _ = sysbench("oltp_read_write", "prepare");
+    Work prepareSysbench() throws IOException {
+        return timed(sysbenchLine("oltp_read_write", "prepare"), "");
     }
 
-    double sysbench(String test, int clients, int seconds) throws IOException {
-        return rate(
-                SYSBENCH_RATE, sysbench(test, "--threads=" + clients, "--time=" + seconds, "run"));
+    Work sysbench(String test, int clients, int seconds) throws IOException {
+        var line = sysbenchLine(test, "--threads=" + clients, "--time=" + seconds, "run");
+        var said = run(line, "", GRACE.plusSeconds(seconds));
+        return new Work(
+                (long) number(SYSBENCH_COUNT, said),
+                number(SYSBENCH_RATE, said),
+                number(SYSBENCH_P99, said));
     }
 
-    private String sysbench(String test, String... arguments) throws IOException {
+    private List<String> sysbenchLine(String test, String... arguments) throws IOException {
         var line = new ArrayList<>(List.of("sysbench", test, "--db-driver=pgsql"));
         line.addAll(List.of("--pgsql-host=127.0.0.1", "--pgsql-port=" + psql("SHOW port")));
-        line.addAll(List.of("--pgsql-user=postgres", "--pgsql-db=postgres"));
-        line.addAll(List.of("--tables=2", "--table-size=" + ROWS_PER_SCALE));
+        line.addAll(List.of("--pgsql-user=postgres", "--pgsql-db=postgres", "--percentile=99"));
+        line.addAll(List.of("--tables=2", "--table-size=" + 10_000 * scale));
         line.addAll(List.of(arguments));
-        return run(line, "");
+        return line;
     }
 
-    private double rowsPerSecond(List<String> line) throws IOException {
+    private Work timed(List<String> line, String input) throws IOException {
         long began = System.nanoTime();
-        var _ = run(line, "");
-        return 1e9 * scale * ROWS_PER_SCALE / (System.nanoTime() - began);
+        var _ = run(line, input, bulkLimit());
+        double millis = (System.nanoTime() - began) / 1e6;
+        return new Work(1, 1000 / millis, millis);
     }
 
-    private static double rate(Pattern pattern, String said) throws IOException {
-        var rate = pattern.matcher(said);
-        if (!rate.find()) {
+    private Duration bulkLimit() {
+        return GRACE.plusSeconds(30L * scale);
+    }
+
+    private static double number(Pattern pattern, String said) throws IOException {
+        var number = pattern.matcher(said);
+        if (!number.find()) {
             throw new IOException(said);
         }
-        return Double.parseDouble(rate.group(1));
+        return Double.parseDouble(number.group(1));
     }
 
-    private String run(List<String> line, String input) throws IOException {
-        var ran = ExternalCommand.run(line, environment, input, Duration.ofHours(2));
+    private String run(List<String> line, String input, Duration limit) throws IOException {
+        var environment =
+                Map.of(
+                        "PGHOST", String.join(",", ports.stream().map(_ -> "127.0.0.1").toList()),
+                        "PGPORT", String.join(",", ports.stream().map(String::valueOf).toList()),
+                        "PGTARGETSESSIONATTRS", "read-write",
+                        "PGUSER", "postgres",
+                        "PGDATABASE", "postgres");
+        var ran = ExternalCommand.run(line, environment, input, limit);
+        if (ran.exit() == ExternalCommand.Ran.CUT_OFF) {
+            throw new IOException("no end within %d s\n%s".formatted(limit.toSeconds(), line));
+        }
         if (!ran.succeeded()) {
             throw new IOException(
-                    "%s on port %s: %s%s"
-                            .formatted(line, environment.get("PGPORT"), ran.out(), ran.err()));
+                    "%s%s%s on ports %s".formatted(ran.err(), ran.out(), line, ports));
         }
         return ran.out();
     }

@@ -1,0 +1,97 @@
+package dev.mainstay.bench.load;
+
+import dev.mainstay.jepsen.cluster.Clusters;
+import dev.mainstay.jepsen.cluster.MainstayCluster;
+import dev.mainstay.jepsen.cluster.NodeProcess;
+import dev.mainstay.jepsen.cluster.PostgresServers;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Three running servers that `bench/compare sql` measures: a Mainstay cluster, or a PostgreSQL
+/// with two streaming standbys, one of which must have each commit on disk.
+///
+/// @param isJava whether the servers compile their code while they run
+record SqlSystem(
+        String name, boolean isJava, SqlLoads loads, List<ProcessTree> servers, Closeable stop)
+        implements Closeable {
+
+    /// With its defaults, PostgreSQL could not keep the tables in its buffers, and would make
+    /// checkpoints all the time.
+    private static final String[] POSTGRES_SETTINGS = {"shared_buffers=512MB", "max_wal_size=4GB"};
+
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration IDLE_CPU_PER_POLL = Duration.ofMillis(20);
+
+    /// @param product `postgres`, `postgres@BIN` for the programs in a folder, `mainstay`, or
+    ///     `mainstay@DIR` for the build in another checkout
+    static SqlSystem start(String product, Options options) throws IOException {
+        var parts = product.split("@", 2);
+        if (parts[0].equals("mainstay")) {
+            var cluster = (MainstayCluster) Clusters.start(product, 3, options.settings());
+            var ports = IntStream.range(0, 3).mapToObj(cluster::sqlPort).toList();
+            var name =
+                    "Mainstay" + (parts.length == 1 ? "" : " " + Path.of(parts[1]).getFileName());
+            return new SqlSystem(name, true, loads(ports, options), servers(ports), cluster::close);
+        }
+        if (!parts[0].equals("postgres")) {
+            throw new IOException("--a takes postgres, postgres@BIN and mainstay@DIR: " + product);
+        }
+        if (parts.length == 1) {
+            var servers = PostgresServers.start(2, POSTGRES_SETTINGS);
+            return postgres(servers.port(0), options, servers::close);
+        }
+        var servers = PostgresFromFolder.start(Path.of(parts[1]), POSTGRES_SETTINGS);
+        return postgres(servers.port(), options, servers);
+    }
+
+    /// @param port the primary's port, which the standbys' ports follow
+    private static SqlSystem postgres(int port, Options options, Closeable stop)
+            throws IOException {
+        var loads = loads(List.of(port), options);
+        int version = Integer.parseInt(loads.psql("SHOW server_version_num")) / 10_000;
+        var servers = servers(List.of(port, port + 1, port + 2));
+        return new SqlSystem("PostgreSQL " + version, false, loads, servers, stop);
+    }
+
+    private static SqlLoads loads(List<Integer> ports, Options options) {
+        return new SqlLoads(ports, options.number("scale"), options.text("mode"));
+    }
+
+    private static List<ProcessTree> servers(List<Integer> ports) {
+        return ports.stream()
+                .map(port -> new ProcessTree(NodeProcess.listeningOn(port).orElseThrow()))
+                .toList();
+    }
+
+    /// Returns the processor time that all servers have used.
+    Duration cpu() throws IOException {
+        var sum = Duration.ZERO;
+        for (var server : servers) {
+            sum = sum.plus(server.cpu());
+        }
+        return sum;
+    }
+
+    /// Waits until the servers use little processor time, but not longer than `limit`.
+    void awaitIdle(Duration limit) throws IOException, InterruptedException {
+        var now = cpu();
+        for (long polls = limit.dividedBy(POLL); polls > 0; polls--) {
+            var before = now;
+            Thread.sleep(POLL);
+            now = cpu();
+            if (now.minus(before).compareTo(IDLE_CPU_PER_POLL) <= 0) {
+                return;
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        stop.close();
+    }
+}
