@@ -3,7 +3,6 @@ package dev.mainstay.bench.load;
 import dev.mainstay.jepsen.cluster.Directories;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.Ports;
-
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package dev.mainstay.bench.load;
 
 import dev.mainstay.bench.load.SqlResult.Ratio;
 import dev.mainstay.bench.load.SqlResult.Sample;
-
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 

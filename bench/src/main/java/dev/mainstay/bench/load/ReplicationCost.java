@@ -6,7 +6,6 @@ import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import dev.mainstay.jepsen.cluster.link.LinkTable;
 import dev.mainstay.jepsen.cluster.link.Relays;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

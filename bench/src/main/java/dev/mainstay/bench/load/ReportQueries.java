@@ -1,9 +1,6 @@
 package dev.mainstay.bench.load;
 
 import dev.mainstay.bench.load.SqlSuite.Work;
-
-import org.HdrHistogram.Histogram;
-
 import java.io.IOException;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -13,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
 
 /// Times queries that read many rows. Every run of a query, on every system, must give the answer
 /// of its first run.

@@ -3,9 +3,6 @@ package dev.mainstay.bench.load;
 import dev.mainstay.bench.load.SqlSuite.Work;
 import dev.mainstay.jepsen.cluster.Directories;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
-
-import org.HdrHistogram.Histogram;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.HdrHistogram.Histogram;
 
 /// Runs pgbench, psql, sysbench and JDBC on the primary of one system.
 final class SqlLoads {

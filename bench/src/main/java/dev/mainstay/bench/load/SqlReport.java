@@ -2,12 +2,10 @@ package dev.mainstay.bench.load;
 
 import static dev.mainstay.bench.load.RatioPlot.escape;
 import static dev.mainstay.bench.load.SqlResult.decimal;
-
 import static java.util.stream.Collectors.joining;
 
 import dev.mainstay.bench.load.SqlResult.Sample;
 import dev.mainstay.bench.load.SqlSuite.Kind;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,24 +18,6 @@ import java.util.function.ToDoubleFunction;
 ///
 /// @param systems the names of the opponents, and last that of our build
 record SqlReport(String command, List<String> systems, List<SqlResult> results) {
-
-    private static final String PAGE =
-            """
-            <!DOCTYPE html>
-            <html lang="en"><head><meta charset="utf-8"><title>Mainstay: SQL speed</title><style>
-            body { font: 14px sans-serif; margin: 2em; }
-            svg { display: block; margin-bottom: 2em; }
-            table { border-collapse: collapse; margin-bottom: 2em; }
-            th, td { border-bottom: 1px solid #ddd; padding: 2px 10px; text-align: right; }
-            th:first-child, td:first-child { text-align: left; }
-            </style></head><body><h1>Mainstay: SQL speed</h1>
-            <p><code>%s</code>, on %d processors.</p>
-            <p>A dot is the median of the rounds, and its line their range. Right of 1, Mainstay is
-            better. CPU is the processor time of all three servers for one operation. The loads named
-            TPC are derived from the TPC's specifications; they are not audited results, and cannot be
-            compared with published ones.</p>
-            %s</body></html>
-            """;
 
     SqlReport {
         systems = List.copyOf(systems);
@@ -86,7 +66,23 @@ record SqlReport(String command, List<String> systems, List<SqlResult> results) 
             }
             body.append("</table>\n");
         }
-        return PAGE.formatted(escape(command), Runtime.getRuntime().availableProcessors(), body);
+        return """
+        <!DOCTYPE html>
+        <html lang="en"><head><meta charset="utf-8"><title>Mainstay: SQL speed</title><style>
+        body { font: 14px sans-serif; margin: 2em; }
+        svg { display: block; margin-bottom: 2em; }
+        table { border-collapse: collapse; margin-bottom: 2em; }
+        th, td { border-bottom: 1px solid #ddd; padding: 2px 10px; text-align: right; }
+        th:first-child, td:first-child { text-align: left; }
+        </style></head><body><h1>Mainstay: SQL speed</h1>
+        <p><code>%s</code>, on %d processors.</p>
+        <p>A dot is the median of the rounds, and its line their range. Right of 1, Mainstay is
+        better. CPU is the processor time of all three servers for one operation. The loads named
+        TPC are derived from the TPC's specifications; they are not audited results, and cannot be
+        compared with published ones.</p>
+        %s</body></html>
+        """
+                .formatted(escape(command), Runtime.getRuntime().availableProcessors(), body);
     }
 
     private String speedPlot() {

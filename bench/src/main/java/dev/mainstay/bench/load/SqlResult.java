@@ -1,7 +1,6 @@
 package dev.mainstay.bench.load;
 
 import dev.mainstay.bench.load.SqlSuite.Kind;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

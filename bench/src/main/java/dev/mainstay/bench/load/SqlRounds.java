@@ -4,7 +4,6 @@ import dev.mainstay.bench.load.SqlResult.Sample;
 import dev.mainstay.bench.load.SqlSuite.Kind;
 import dev.mainstay.bench.load.SqlSuite.Load;
 import dev.mainstay.bench.load.SqlSuite.Step;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,7 +6,6 @@ import dev.mainstay.bench.load.SqlSuite.Schedule;
 import dev.mainstay.bench.load.SqlSuite.Step;
 import dev.mainstay.bench.load.SqlSuite.Trial;
 import dev.mainstay.bench.load.SqlSuite.Work;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

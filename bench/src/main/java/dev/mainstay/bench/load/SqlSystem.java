@@ -4,7 +4,6 @@ import dev.mainstay.jepsen.cluster.Clusters;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.NodeProcess;
 import dev.mainstay.jepsen.cluster.PostgresServers;
-
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +27,7 @@ record SqlSystem(
     private static final Duration IDLE_CPU_PER_POLL = Duration.ofMillis(20);
 
     /// @param product `postgres`, `postgres@BIN` for the programs in a folder, `mainstay`, or
-    ///     `mainstay@DIR` for the build in another checkout
+    ///   `mainstay@DIR` for the build in another checkout
     static SqlSystem start(String product, Options options) throws IOException {
         var parts = product.split("@", 2);
         if (parts[0].equals("mainstay")) {

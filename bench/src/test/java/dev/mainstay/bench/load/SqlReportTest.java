@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bench.load.SqlResult.Sample;
 import dev.mainstay.bench.load.SqlSuite.Kind;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 class SqlReportTest {
 
