@@ -126,7 +126,7 @@ public final class ParallelPlanner {
         long limit = execution.memory().hashWork();
         if (fragment.top() instanceof Plan.Aggregate groups
                 && groups.keys().stream().allMatch(Expr.Slot.class::isInstance)
-                && hashedBytes(groups) > limit) {
+                && hashedBytes(groups) > (double) limit) {
             return false;
         }
         return fragment.joins().stream().allMatch(join -> hashedBytes(join.right()) <= 2.0 * limit);
