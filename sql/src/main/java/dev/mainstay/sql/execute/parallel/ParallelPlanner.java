@@ -116,8 +116,8 @@ public final class ParallelPlanner {
         var analyzed = env.catalog().statistics(table.oid());
         // The store compresses, so its own estimate is too low for most tables.
         return Math.max(
-                env.engine().sizes().roughBytes(table),
-                analyzed == null ? 0 : (double) analyzed.rows() * ROW_BYTES);
+                (double) env.engine().sizes().roughBytes(table),
+                analyzed == null ? 0.0 : (double) analyzed.rows() * ROW_BYTES);
     }
 
     /// Returns whether the hash tables may fit into memory, since a range never spills. The number
