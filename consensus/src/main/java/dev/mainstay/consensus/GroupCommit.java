@@ -388,9 +388,17 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    /// Adds latency metrics: `proposals.append` from the proposal of an entry's oldest command to
-    /// [EntryCallback#placed], and `proposals.quorum` from there to [EntryCallback#committed].
-    public void collectTimes(Map<String, Double> into) {
+    /// Adds the [#counts], and two latencies: `proposals.append` from the proposal of an entry's
+    /// oldest command to [EntryCallback#placed], and `proposals.quorum` from there to
+    /// [EntryCallback#committed].
+    public void collectGauges(Map<String, Double> into) {
+        var now = counts();
+        into.put("proposals.waiting", (double) now.waiting());
+        into.put("proposals.waiting.bytes", (double) now.waitingBytes());
+        into.put("proposals.entries.inflight", (double) now.inFlight());
+        into.put("proposals.entries", (double) now.entries());
+        into.put("proposals.commands", (double) now.commands());
+        into.put("proposals.batch.max", (double) now.batchMax());
         appendTimes.collect("proposals.append", into);
         quorumTimes.collect("proposals.quorum", into);
     }

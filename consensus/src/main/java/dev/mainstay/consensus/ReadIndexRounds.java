@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +77,14 @@ public final class ReadIndexRounds implements AutoCloseable {
         @Nullable Member leader();
     }
 
+    /// A way to ask voters for their terms, with the guarantees of [Peers#term].
+    public interface Terms {
+
+        void ask(Member voter, LongConsumer answer);
+
+        default void close() {}
+    }
+
     /// Counts since the start.
     public record Counts(long rounds, long reads) {
 
@@ -88,6 +98,7 @@ public final class ReadIndexRounds implements AutoCloseable {
 
     private final LocalMember local;
     private final Peers peers;
+    private final Terms terms;
     private final long timeoutNanos;
     private final IdleAwareTimer watch;
     private final LongAdder rounds = new LongAdder();
@@ -112,6 +123,17 @@ public final class ReadIndexRounds implements AutoCloseable {
 
     public ReadIndexRounds(
             LocalMember local, Peers peers, ScheduledExecutorService timer, Duration timeout) {
+        this(local, peers, peers::term, timer, timeout);
+    }
+
+    /// Takes ownership of `terms`.
+    public ReadIndexRounds(
+            LocalMember local,
+            Peers peers,
+            Terms terms,
+            ScheduledExecutorService timer,
+            Duration timeout) {
+        this.terms = terms;
         this.local = local;
         this.peers = peers;
         this.timeoutNanos = timeout.toNanos();
@@ -214,6 +236,13 @@ public final class ReadIndexRounds implements AutoCloseable {
         return new Counts(rounds.sum(), reads.sum());
     }
 
+    public void collectGauges(Map<String, Double> into) {
+        var now = counts();
+        into.put("readindex.rounds", (double) now.rounds());
+        into.put("readindex.reads", (double) now.reads());
+        into.put("readindex.joined", (double) now.joined());
+    }
+
     @Override
     public void close() {
         Round round;
@@ -229,6 +258,7 @@ public final class ReadIndexRounds implements AutoCloseable {
             round.end(closing);
         }
         left.forEach(waiter -> deliver(waiter, closing));
+        terms.close();
     }
 
     /// Runs a reader's callback. An exception in it must not affect the other readers of the round.
@@ -327,7 +357,7 @@ public final class ReadIndexRounds implements AutoCloseable {
         /// form a majority.
         private void ask(Member voter) {
             try {
-                peers.term(voter, reportedTerm -> recordTerm(voter.id(), reportedTerm));
+                terms.ask(voter, reportedTerm -> recordTerm(voter.id(), reportedTerm));
             } catch (RuntimeException e) {
                 LOG.warn("{} cannot be asked: {}", voter, e.toString());
                 recordTerm(voter.id(), Peers.NO_ANSWER);

@@ -50,6 +50,11 @@ public interface ReplicatedLog extends AutoCloseable {
     /// then sent at once, instead of with the next entry.
     default void commitAwaited() {}
 
+    /// Returns the commit index of [#status], without taking a lock.
+    default LogIndex committed() {
+        return status().committed();
+    }
+
     /// Returns the committed entries that this member still has in its own log.
     EntrySource entries();
 

@@ -88,7 +88,7 @@ class GroupCommitTest {
         appender.next().fate().committed();
 
         var times = new HashMap<String, Double>();
-        commit.collectTimes(times);
+        commit.collectGauges(times);
 
         assertThat(times)
                 .containsEntry("proposals.append.count", 2.0)

@@ -34,7 +34,8 @@ final class Appender extends LogAppenderBase {
 
     private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
 
-    /// How long a new commit index waits for an entry to piggyback on.
+    /// How long a new commit index waits for an entry to piggyback on, and how long entries collect
+    /// for a [spare follower][SpareFollowers].
     private static final long HOLD_MILLIS = 5;
 
     private static final long RETRY_MILLIS_MAX = 50;
@@ -45,6 +46,7 @@ final class Appender extends LogAppenderBase {
     private static final long NO_INDEX = -1;
 
     private final MainstayRpc.Hooks hooks;
+    private final SpareFollowers spares;
     private final MemberConnection entries;
     private final MemberConnection heartbeats;
     private final MemberConnection installs;
@@ -60,21 +62,34 @@ final class Appender extends LogAppenderBase {
     /// sending thread.
     private volatile boolean isJoinFailing;
 
-    /// When an unsent commit index began to wait. Sending thread only, as are the next two fields.
+    /// What wakes the sending thread, which writes this field.
+    private volatile WakeOn wakeOn = WakeOn.ANYTHING;
+
+    private enum WakeOn {
+        ANYTHING,
+        ENTRIES,
+        NOTHING
+    }
+
+    /// When an unsent commit index began to wait. Sending thread only, as are the next three
+    /// fields.
     private long heldSinceNanos = NOT_HELD;
 
     /// How many requests in a row the follower did not accept.
     private long refusals;
 
     private boolean isSilent;
+    private boolean isSpare;
 
     Appender(
             RaftServer.Division division,
             LeaderState leader,
             FollowerInfo follower,
             MainstayRpc.Hooks hooks,
-            PeerEncryption encryption) {
+            PeerEncryption encryption,
+            SpareFollowers spares) {
         super(division, leader, follower);
+        this.spares = spares;
         this.hooks = hooks;
         entries = connection(WireFormat.Kind.ENTRIES, encryption);
         heartbeats = connection(WireFormat.Kind.HEARTBEAT, encryption);
@@ -101,17 +116,45 @@ final class Appender extends LogAppenderBase {
         while (isRunning()) {
             getLeaderState().checkHealth(getFollower());
             long pause = step();
-            if (pause > 0) {
-                LockSupport.parkNanos(this, TimeUnit.MILLISECONDS.toNanos(pause));
+            if (isSpare && !hooks.isCommitAwaited()) {
+                // The commit index has then been held long enough too.
+                heldSinceNanos = System.nanoTime();
+                sleep(HOLD_MILLIS, WakeOn.NOTHING);
+            } else if (pause > 0) {
+                sleep(pause, pause == HOLD_MILLIS ? WakeOn.ENTRIES : WakeOn.ANYTHING);
             }
+            isSpare = false;
         }
+    }
+
+    /// Sleeps until the time is over, `event` happens, or another member waits for a commit.
+    private void sleep(long millis, WakeOn event) {
+        long left = TimeUnit.MILLISECONDS.toNanos(millis);
+        long end = System.nanoTime() + left;
+        wakeOn = event;
+        // The first park returns at once if the thread was woken during its last request.
+        do {
+            LockSupport.parkNanos(this, left);
+            left = end - System.nanoTime();
+        } while (left > 0 && !shouldWake() && isRunning());
+        wakeOn = WakeOn.ANYTHING;
+    }
+
+    private boolean shouldWake() {
+        return switch (wakeOn) {
+            case ANYTHING -> true;
+            case ENTRIES -> hooks.isCommitAwaited() || hasAppendEntries();
+            case NOTHING -> hooks.isCommitAwaited();
+        };
     }
 
     /// Wakes the sending thread. Unlike Ratis' own signal, an unpark is not lost if the thread is
     /// not yet asleep.
     @Override
     public void notifyLogAppender() {
-        LockSupport.unpark(sender);
+        if (shouldWake()) {
+            LockSupport.unpark(sender);
+        }
     }
 
     @Override
@@ -137,10 +180,12 @@ final class Appender extends LogAppenderBase {
                 // them.
                 long last = getRaftLog().getNextIndex() - 1;
                 follower.setNextIndex(Math.max(follower.getMatchIndex() + 1, last));
-            } else if (follower.getMatchIndex() <= follower.getCommitIndex()
-                    || getRaftLog().getLastCommittedIndex() <= follower.getCommitIndex()) {
+            } else if (follower.getMatchIndex() <= follower.getCommitIndex()) {
                 heldSinceNanos = NOT_HELD;
-            } else if (isDue()) {
+            } else if (!isDue()) {
+                isSilent = false;
+                return HOLD_MILLIS;
+            } else if (getRaftLog().getLastCommittedIndex() > follower.getCommitIndex()) {
                 send(newAppendEntriesRequest(calls.getAndIncrement(), true));
             }
             isSilent = false;
@@ -154,10 +199,7 @@ final class Appender extends LogAppenderBase {
             nudgeJoin();
             Thread.sleep(RETRY_MILLIS_MAX);
         }
-        if (hasAppendEntries()) {
-            return 0;
-        }
-        return heldSinceNanos == NOT_HELD ? POLL_MILLIS : HOLD_MILLIS;
+        return hasAppendEntries() ? 0 : POLL_MILLIS;
     }
 
     /// Makes Ratis check a joining member: it completes the join if the member has caught up, and
@@ -255,6 +297,7 @@ final class Appender extends LogAppenderBase {
         return switch (answer.getResult()) {
             case SUCCESS -> {
                 long match = answer.getMatchIndex();
+                isSpare = request.getEntriesCount() > 0 && becomesSpare(request);
                 boolean isNews = follower.updateMatchIndex(match);
                 follower.updateNextIndex(match + 1);
                 if (isNews) {
@@ -281,6 +324,15 @@ final class Appender extends LogAppenderBase {
                 yield false;
             }
         };
+    }
+
+    private boolean becomesSpare(AppendEntriesRequestProto acknowledged) {
+        var members = getServer().getRaftConf();
+        boolean wasCommitted =
+                getRaftLog().getLastCommittedIndex() >= acknowledged.getEntries(0).getIndex();
+        return members.getPeer(getFollowerId()) != null
+                && spares.acknowledged(
+                        getFollowerId(), wasCommitted, members.getCurrentPeers().size());
     }
 
     /// Sends a request and records the follower's progress. Both threads use this.
@@ -396,6 +448,7 @@ final class Appender extends LogAppenderBase {
         entries.close();
         heartbeats.close();
         installs.close();
+        spares.remove(getFollowerId());
         return stopped;
     }
 

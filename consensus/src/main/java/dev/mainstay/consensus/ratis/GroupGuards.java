@@ -81,6 +81,11 @@ final class GroupGuards implements PeerRequests {
     }
 
     @Override
+    public long term() {
+        return hooks.term();
+    }
+
+    @Override
     public void preVoting() {
         hooks.preVoting();
     }

@@ -3,6 +3,7 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.PeerEncryption;
+import dev.mainstay.consensus.Peers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -57,6 +58,11 @@ public final class MainstayRpc implements RpcType {
         /// See [PeerRequests#preVoting].
         default void preVoting() {}
 
+        /// See [PeerRequests#term].
+        default long term() {
+            return Peers.NO_ANSWER;
+        }
+
         /// Whether a peer waits for what is committed next.
         boolean isCommitAwaited();
 
@@ -75,12 +81,17 @@ public final class MainstayRpc implements RpcType {
                 this,
                 parameters.getNonNull(HOOKS, Hooks.class),
                 parameters.getNonNull(PORT, Port.class),
-                new AtomicReference<>());
+                new AtomicReference<>(),
+                new SpareFollowers());
     }
 
     /// @param idle the newest one
     private record Factory(
-            RpcType type, Hooks hooks, Port port, AtomicReference<@Nullable IdleAppender> idle)
+            RpcType type,
+            Hooks hooks,
+            Port port,
+            AtomicReference<@Nullable IdleAppender> idle,
+            SpareFollowers spares)
             implements ServerFactory {
 
         @Override
@@ -97,7 +108,7 @@ public final class MainstayRpc implements RpcType {
                 idle.set(spare);
                 return spare;
             }
-            return new Appender(division, leader, follower, hooks, port.encryption);
+            return new Appender(division, leader, follower, hooks, port.encryption, spares);
         }
 
         @Override

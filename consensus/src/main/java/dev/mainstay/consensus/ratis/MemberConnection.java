@@ -105,7 +105,8 @@ final class MemberConnection implements Closeable {
         }
     }
 
-    private PeerEncryption.Streams connect() throws IOException {
+    /// Connects, and sends the greeting. Reads time out after three seconds of silence.
+    PeerEncryption.Streams connect() throws IOException {
         var made = new Socket();
         socket.set(made);
         if (isClosed) {

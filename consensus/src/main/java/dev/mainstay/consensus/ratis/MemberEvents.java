@@ -6,6 +6,7 @@ import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.ReadIndexRounds;
 import dev.mainstay.consensus.ReplicationThread;
 import java.io.IOException;
@@ -260,6 +261,12 @@ final class MemberEvents
     /// See [dev.mainstay.consensus.ReplicatedLog#offer].
     LeadershipOffer offer() {
         return offer;
+    }
+
+    @Override
+    public long term() {
+        var server = host.current();
+        return server == null ? Peers.NO_ANSWER : server.reportedTerm();
     }
 
     @Override

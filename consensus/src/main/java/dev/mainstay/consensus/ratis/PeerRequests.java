@@ -2,6 +2,7 @@ package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.Peers;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -22,6 +23,11 @@ interface PeerRequests {
 
     /// May take long.
     InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException;
+
+    /// Returns the term that this member reports to a leader, as [Peers#term] describes it.
+    default long term() {
+        return Peers.NO_ANSWER;
+    }
 
     /// Reports that another member is connected to this one.
     default void connected(MemberId member) {}

@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
@@ -59,7 +60,7 @@ final class RaftPort implements RaftServerRpc {
     /// The most connections that have not yet sent a valid greeting. Anybody can reach this port.
     static final int UNIDENTIFIED_MAX = 64;
 
-    /// The most connections that are idle or are not reading their response. A leader has three to
+    /// The most connections that are idle or are not reading their response. A leader has four to
     /// each member.
     static final int SILENT_MAX = 64;
 
@@ -223,6 +224,10 @@ final class RaftPort implements RaftServerRpc {
         unidentified.leave(connection);
         connection.setSoTimeout(0);
         silent.enter(connection);
+        if (kind == WireFormat.Kind.TERM) {
+            reportTerms(in, caller);
+            return;
+        }
         while (true) {
             int length = WireFormat.length(in);
             silent.leave(connection);
@@ -230,6 +235,19 @@ final class RaftPort implements RaftServerRpc {
             var request = parse(kind, readRequest(in, length, caller.out), connection);
             sending.leave(connection);
             answer(kind, request, caller);
+        }
+    }
+
+    /// Serves a [TermConnection]. Each term is read after its request has arrived.
+    private void reportTerms(DataInputStream in, Caller to)
+            throws IOException, InterruptedException {
+        var from = MemberId.parse(in.readUTF());
+        var response = ByteBuffer.allocate(Long.BYTES);
+        while (in.read() >= 0) {
+            wires.asked(to.socket, from, WireFormat.Kind.TERM);
+            response.putLong(0, requests.term());
+            wires.answering(to.socket, from);
+            to.out.write(response.array());
         }
     }
 

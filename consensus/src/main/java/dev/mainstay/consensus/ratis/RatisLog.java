@@ -101,6 +101,7 @@ public final class RatisLog implements ReplicatedLog {
                 new ReadIndexRounds(
                         new ThisMember(self, () -> current),
                         peers,
+                        new VoterTerms(plan, peers),
                         timer,
                         timeout.compareTo(ROUND_TIMEOUT_MAX) < 0 ? timeout : ROUND_TIMEOUT_MAX);
         this.checkpoints = new Checkpoints(plan, host, workers);
@@ -253,6 +254,12 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public LogIndex committed() {
+        var server = current;
+        return server == null ? status().committed() : server.committed(events.committed());
+    }
+
+    @Override
     public void replaceState() {
         var server = current;
         var leader = server == null ? null : server.leader();
@@ -363,18 +370,8 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public Map<String, Double> gauges() {
         var gauges = new TreeMap<String, Double>();
-        var proposed = groupCommit.counts();
-        gauges.put("proposals.waiting", (double) proposed.waiting());
-        gauges.put("proposals.waiting.bytes", (double) proposed.waitingBytes());
-        gauges.put("proposals.entries.inflight", (double) proposed.inFlight());
-        gauges.put("proposals.entries", (double) proposed.entries());
-        gauges.put("proposals.commands", (double) proposed.commands());
-        gauges.put("proposals.batch.max", (double) proposed.batchMax());
-        groupCommit.collectTimes(gauges);
-        var read = rounds.counts();
-        gauges.put("readindex.rounds", (double) read.rounds());
-        gauges.put("readindex.reads", (double) read.reads());
-        gauges.put("readindex.joined", (double) read.joined());
+        groupCommit.collectGauges(gauges);
+        rounds.collectGauges(gauges);
         gauges.put("elections.won", (double) events.electionsWon());
         gauges.put("apply.stalled.seconds", (double) health.applyStalledSeconds());
         gauges.put("disk.full", health.isDiskFull() ? 1.0 : 0.0);

@@ -80,6 +80,7 @@ final class RatisProperties {
         set("raft.server.log.write.buffer.size", "13MB");
         set("raft.server.log.appender.buffer.byte-limit", Integer.toString(ENTRY_BYTES_MAX));
         set("raft.server.log.force.sync.num", "4096");
+        set("raft.server.log.append-entries.compose.enabled", "false");
         set("raft.server.log.unsafe-flush.enabled", "false");
         set("raft.server.log.async-flush.enabled", "false");
         set("raft.server.log.corruption.policy", "EXCEPTION");

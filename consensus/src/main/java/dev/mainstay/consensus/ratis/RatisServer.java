@@ -2,11 +2,13 @@ package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.Identity;
+import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogSettings;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.Role;
 import dev.mainstay.consensus.StateMachine;
 import java.io.IOException;
@@ -370,10 +372,22 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
                 term,
                 info.isLeader() && info.isLeaderReady(),
                 leaderId(),
-                RatisTypes.index(Math.max(told, log.getLastCommittedIndex())),
+                committed(told),
                 RatisTypes.index(info.getLastAppliedIndex()),
                 RatisTypes.index(lastIndex()),
                 RatisTypes.index(log.getFlushIndex()));
+    }
+
+    /// @param told the highest commit index that a leader has reported
+    LogIndex committed(long told) {
+        return RatisTypes.index(Math.max(told, division.getRaftLog().getLastCommittedIndex()));
+    }
+
+    /// See [PeerRequests#term]. The term is read first, for the reason that [#status] gives.
+    long reportedTerm() {
+        long term = division.getInfo().getCurrentTerm();
+        var role = role();
+        return role == Role.STOPPED || role == Role.JOINING || isClosing ? Peers.NO_ANSWER : term;
     }
 
     /// Whether all that was in the log at the start has been applied.

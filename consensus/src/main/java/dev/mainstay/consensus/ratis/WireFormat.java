@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// scanner. Requests follow one at a time, each after the previous response. A request is a 32-bit
 /// length and one of Ratis' messages. A response has one more byte in front: 0 for a message, 1 for
 /// an error text, 2 for an empty "still working" keepalive.
+///
+/// A [TermConnection] has the same greeting, and requests of its own form.
 final class WireFormat {
 
     /// The room for a request's fields other than its entries.
@@ -46,7 +48,8 @@ final class WireFormat {
         HEARTBEAT('h'),
         VOTE('v'),
         INSTALL('i'),
-        ELECTION('l');
+        ELECTION('l'),
+        TERM('t');
 
         private final char letter;
 
@@ -60,6 +63,7 @@ final class WireFormat {
                 case VOTE -> RequestVoteRequestProto.parseFrom(bytes);
                 case INSTALL -> InstallSnapshotRequestProto.parseFrom(bytes);
                 case ELECTION -> StartLeaderElectionRequestProto.parseFrom(bytes);
+                case TERM -> throw new IOException("a request for the term is no message");
             };
         }
 

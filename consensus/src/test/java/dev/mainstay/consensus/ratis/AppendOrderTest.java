@@ -194,7 +194,7 @@ class AppendOrderTest {
     /// The term of the entry that the member has at the index where two leaders sent one each, and
     /// the second was told that it is there.
     private static long termAfterAChangeOfLeader(Path root, boolean isGuarded) throws Exception {
-        try (var follower = new SlowFollower(root)) {
+        try (var follower = new SlowFollower(root, !isGuarded)) {
             var member = follower.asked(isGuarded);
             var first = member.append(follower.entry(1, 3, 0));
             var second = member.append(follower.entry(2, 4, 0));
@@ -220,7 +220,7 @@ class AppendOrderTest {
 
     /// To the second of two entries, while the first waits for the disk and a vote comes between.
     private static AppendResult answerAfterAVote(Path root, boolean isGuarded) throws Exception {
-        try (var follower = new SlowFollower(root)) {
+        try (var follower = new SlowFollower(root, !isGuarded)) {
             var member = follower.asked(isGuarded);
             var _ = member.append(follower.entry(1, 3, 0));
             Await.until("the log has the first", () -> follower.hasEntry(0));

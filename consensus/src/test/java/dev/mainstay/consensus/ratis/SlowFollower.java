@@ -73,7 +73,27 @@ final class SlowFollower implements AutoCloseable {
 
     /// @param electionTimeout after which it wants to lead
     SlowFollower(Path root, Duration electionTimeout) throws Exception {
-        group = new LocalGroup(root, 3, options -> options.electionTimeout(electionTimeout));
+        this(root, electionTimeout, false);
+    }
+
+    /// @param queuesAppends whether Ratis queues a request behind earlier ones, which is its
+    ///   default
+    SlowFollower(Path root, boolean queuesAppends) throws Exception {
+        this(root, PATIENCE, queuesAppends);
+    }
+
+    private SlowFollower(Path root, Duration electionTimeout, boolean queuesAppends)
+            throws Exception {
+        group =
+                new LocalGroup(
+                        root,
+                        3,
+                        options -> {
+                            options.properties.put(
+                                    "raft.server.log.append-entries.compose.enabled",
+                                    "" + queuesAppends);
+                            return options.electionTimeout(electionTimeout);
+                        });
         running =
                 disk.under(() -> {
                     group.node(0).start();
