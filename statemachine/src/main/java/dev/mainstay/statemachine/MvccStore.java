@@ -78,8 +78,10 @@ public final class MvccStore implements Store {
     /// Written by the apply thread only.
     private volatile long settingChanges;
 
-    /// The number of keys that the last entry changed. Garbage collection must keep that pace.
-    /// Apply thread only.
+    /// No later revision has moved a row. The apply thread raises it before it writes the batch.
+    private volatile long lastMove;
+
+    /// The keys that the last entry changed, which pace garbage collection. Apply thread only.
     private int changedKeys;
 
     /// A snapshot that was taken while [#writeSequence] was `sequence`.
@@ -96,6 +98,7 @@ public final class MvccStore implements Store {
         batch = bytes.newBatch();
         metadata = newest.metadata();
         durable = metadata.position();
+        lastMove = durable.revision();
         hasUnfolded = !metadata.large().committed().isEmpty();
     }
 
@@ -135,6 +138,9 @@ public final class MvccStore implements Store {
         boolean isWritten = false;
         try {
             applied = transition.apply(before, header, commands, isAwaited, batch);
+            if (applied.mayMoveRows()) {
+                lastMove = applied.metadata().position().revision();
+            }
             write(applied.metadata(), applied.changesDefinitions());
             isWritten = true;
         } finally {
@@ -148,21 +154,10 @@ public final class MvccStore implements Store {
             long changes = settingChanges + 1;
             settingChanges = changes;
         }
-        changedKeys = 0;
-        for (var revised : applied.revised()) {
-            changedKeys += revised.changes().size();
-        }
+        changedKeys = applied.changedKeys();
         feed.publish(applied.revised(), applied.metadata().floors().kv());
-        applied.leases().forEach(this::notifyLeaseListener);
+        applied.leases().forEach(leases::changed);
         return applied.results();
-    }
-
-    private void notifyLeaseListener(long lease, long seconds) {
-        if (seconds == AppliedEntry.ENDED) {
-            leases.ended(lease);
-        } else {
-            leases.granted(lease, seconds);
-        }
     }
 
     @Override
@@ -223,6 +218,11 @@ public final class MvccStore implements Store {
             cache.put(Key.copyOf(key), read);
         }
         return read;
+    }
+
+    @Override
+    public boolean mayHaveMovedRowsSince(long revision) {
+        return lastMove > revision;
     }
 
     @Override

@@ -79,6 +79,11 @@ public interface Store extends AutoCloseable {
         return true;
     }
 
+    /// Returns false if no revision after this one has written a key of [CatalogPrefix#MOVED_ROW].
+    default boolean mayHaveMovedRowsSince(long revision) {
+        return true;
+    }
+
     /// Estimates the bytes of the SQL keys `from <= key < to` without reading them. Returns 0 if
     /// there is no estimate.
     long sizeOf(byte[] from, byte[] to);

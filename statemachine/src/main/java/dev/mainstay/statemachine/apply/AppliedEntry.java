@@ -2,6 +2,8 @@ package dev.mainstay.statemachine.apply;
 
 import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.feed.RevisionChanges;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.StateMetadata;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,4 +25,27 @@ public record AppliedEntry(
         SortedMap<Long, Long> leases) {
 
     public static final long ENDED = -1;
+
+    public int changedKeys() {
+        int count = 0;
+        for (var revision : revised) {
+            count += revision.changes().size();
+        }
+        return count;
+    }
+
+    /// Returns whether the entry may have written a key of [CatalogPrefix#MOVED_ROW].
+    public boolean mayMoveRows() {
+        for (var revision : revised) {
+            for (var change : revision.changes()) {
+                var key = change.key().bytes();
+                if (key.length > 1
+                        && key[0] == Keyspace.CATALOG
+                        && key[1] == CatalogPrefix.MOVED_ROW) {
+                    return true;
+                }
+            }
+        }
+        return commitsIntents;
+    }
 }

@@ -120,9 +120,9 @@ final class RocksBatch implements ByteBatch {
         }
     }
 
-    /// Receives a put or a deletion of keys from `first` to `last`.
+    /// Receives a put, or without a value a deletion of the keys from `first` to `last`.
     interface ChangeConsumer {
-        void accept(byte[] first, byte[] last, boolean isPut);
+        void accept(byte[] first, byte[] last, @Nullable ByteBuffer value);
     }
 
     /// Passes each change of [ColumnFamily#CURRENT], apart from [#sorted]. A range is passed with
@@ -132,11 +132,25 @@ final class RocksBatch implements ByteBatch {
         for (int i = 0; i < currentCount; i++) {
             byte tag = records.position(currentRecords[i]).get();
             var first = readBytes(records);
-            consumer.accept(first, tag == DELETE_RANGE ? readBytes(records) : first, tag == PUT);
+            consumer.accept(
+                    first,
+                    tag == DELETE_RANGE ? readBytes(records) : first,
+                    tag == PUT ? readSlice(records) : null);
         }
     }
 
     private static byte[] readBytes(ByteBuffer records) {
+        var bytes = new byte[readSize(records)];
+        records.get(bytes);
+        return bytes;
+    }
+
+    private static ByteBuffer readSlice(ByteBuffer records) {
+        int size = readSize(records);
+        return records.slice(records.position(), size);
+    }
+
+    private static int readSize(ByteBuffer records) {
         int size = 0;
         byte part;
         int shift = 0;
@@ -145,9 +159,7 @@ final class RocksBatch implements ByteBatch {
             size |= (part & 0x7F) << shift;
             shift += 7;
         } while (part < 0);
-        var bytes = new byte[size];
-        records.get(bytes);
-        return bytes;
+        return size;
     }
 
     /// The batch as RocksDB reads it.

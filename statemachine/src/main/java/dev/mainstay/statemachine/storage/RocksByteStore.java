@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -299,22 +300,31 @@ public final class RocksByteStore implements ByteStore {
         gaps.writeLock.lock();
         try {
             var cache = database.rowCache;
-            if (!gaps.isEmpty() || !cache.isEmpty()) {
-                batch.forEachCurrentChange((first, last, isPut) -> {
+            var points = database.pointCache;
+            boolean hasRanges = !gaps.isEmpty() || !cache.isEmpty();
+            batch.forEachCurrentChange((first, last, value) -> {
+                if (Arrays.equals(first, last)) {
+                    points.write(first, value);
+                } else {
+                    points.clear();
+                }
+                if (hasRanges) {
                     cache.remove(first, last);
-                    if (isPut) {
+                    if (value != null) {
                         gaps.cut(first, last);
                     }
-                });
-            }
+                }
+            });
             var sorted = batch.sorted();
             if (sorted == null) {
                 writeRecords(batch);
             } else {
                 gaps.cut(sorted.rows().firstKey(), sorted.rows().lastKey());
                 cache.remove(sorted.rows().firstKey(), sorted.rows().lastKey());
+                points.clear();
                 writeWithSorted(batch, sorted);
             }
+            points.endBatch();
         } finally {
             gaps.writeLock.unlock();
         }

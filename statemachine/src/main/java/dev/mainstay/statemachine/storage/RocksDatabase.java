@@ -36,6 +36,7 @@ final class RocksDatabase {
     final DiskWaits waits = new DiskWaits(DiskWaits::fetchedBytes);
     final EmptyRanges emptyRanges = new EmptyRanges();
     final RowCache rowCache;
+    final PointCache pointCache = new PointCache();
     final ParallelReads parallelReads = new ParallelReads();
     final CompactionErrors compactionErrors = new CompactionErrors();
 

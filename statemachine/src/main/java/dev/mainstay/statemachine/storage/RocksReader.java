@@ -32,18 +32,33 @@ record RocksReader(
 
     @Override
     public byte @Nullable [] get(ColumnFamily family, byte[] key) {
+        return get(family, key, snapshot == null ? database.pointCache.batches() : 0);
+    }
+
+    /// @param batches how many batches this reader sees at least; see [PointCache#batches]
+    byte @Nullable [] get(ColumnFamily family, byte[] key, long batches) {
         lifetime.enter();
+        try {
+            if (family != ColumnFamily.CURRENT) {
+                return read(family, key);
+            }
+            var page = cachedRows(key);
+            return page != null
+                    ? page.get(key)
+                    : database.pointCache.get(key, batches, missing -> read(family, missing));
+        } finally {
+            lifetime.leave();
+        }
+    }
+
+    private byte @Nullable [] read(ColumnFamily family, byte[] key) {
         long begun = System.nanoTime();
         try {
-            var cached = family == ColumnFamily.CURRENT ? cachedRows(key) : null;
-            return cached != null
-                    ? cached.get(key)
-                    : database.rocks.get(database.handle(family), options, key);
+            return database.rocks.get(database.handle(family), options, key);
         } catch (RocksDBException e) {
             throw RocksDatabase.failure("cannot read " + family, e);
         } finally {
             database.waits.add(System.nanoTime() - begun);
-            lifetime.leave();
         }
     }
 

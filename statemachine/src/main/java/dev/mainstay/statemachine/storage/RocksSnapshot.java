@@ -10,10 +10,14 @@ final class RocksSnapshot implements ByteSnapshot {
     private final NativeLifetime lifetime;
     private final RocksReader reader;
 
+    /// See [PointCache#batches].
+    private final long batches;
+
     /// The caller has entered the database's lifetime, which the snapshot leaves at its end.
     ///
     /// @param afterEnd runs when the snapshot is freed
     RocksSnapshot(RocksDatabase database, Runnable afterEnd) {
+        batches = database.pointCache.batches();
         var snapshot = database.rocks.getSnapshot();
         var options = new ReadOptions().setSnapshot(snapshot);
         lifetime =
@@ -31,7 +35,7 @@ final class RocksSnapshot implements ByteSnapshot {
 
     @Override
     public byte @Nullable [] get(ColumnFamily family, byte[] key) {
-        return reader.get(family, key);
+        return reader.get(family, key, batches);
     }
 
     @Override
