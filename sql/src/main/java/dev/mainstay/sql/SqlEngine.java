@@ -83,6 +83,7 @@ import org.jspecify.annotations.Nullable;
 public final class SqlEngine implements Engine {
 
     private static final long TEXT_BYTES_KEPT = 32 << 20;
+    private static final long FINGERPRINT_BYTES_KEPT = 2 << 20;
 
     /// The most bytes of syntax tree per character of text.
     private static final long TREE_BYTES = 64;
@@ -100,6 +101,8 @@ public final class SqlEngine implements Engine {
 
     private final BoundedCache<String, List<StatementSource>> texts =
             new BoundedCache<>(TEXT_BYTES_KEPT);
+    private final BoundedCache<String, Fingerprint> fingerprints =
+            new BoundedCache<>(FINGERPRINT_BYTES_KEPT);
     private final StatementPlanner planner;
     private final PlanCache plans = new PlanCache();
 
@@ -175,8 +178,17 @@ public final class SqlEngine implements Engine {
 
     @Override
     public Fingerprint fingerprint(StatementSource source) {
-        var outline = NormalizedStatement.of(source.text(), source.raw().from(), source.raw().to());
-        return new Fingerprint(outline.id(), outline.text());
+        var key = source.statementText();
+        var known = fingerprints.get(key);
+        if (known == null) {
+            var outline =
+                    NormalizedStatement.of(source.text(), source.raw().from(), source.raw().to());
+            known = new Fingerprint(outline.id(), outline.text());
+            if (key.length() <= KEPT_LENGTH_MAX) {
+                fingerprints.put(key, known, 4L * key.length());
+            }
+        }
+        return known;
     }
 
     @Override

@@ -43,7 +43,23 @@ final class StrictReadExemptions {
         if (statement instanceof PreparableStmt.SelectStmt select) {
             return isConstant(select, query, catalog) ? ReadProof.NONE : ReadProof.FIRST;
         }
-        return isPlainInsert(query, plan, catalog) ? ReadProof.AT_COMMIT : ReadProof.FIRST;
+        if (!(plan.root() instanceof Plan.Modify modify)
+                || !plan.subPlans().isEmpty()
+                || !modify.table().triggers().isEmpty()
+                || modify.table().isPartitioned()
+                || !query.ctes.isEmpty()) {
+            return ReadProof.FIRST;
+        }
+        if (modify.command() == Query.Command.INSERT) {
+            return isValues(modify.input())
+                            && alwaysWrites(modify)
+                            && runsNoUserCode(query, modify, catalog)
+                    ? ReadProof.AT_COMMIT
+                    : ReadProof.FIRST;
+        }
+        return changesOneRow(modify) && runsNoUserCode(query, modify, catalog)
+                ? ReadProof.AT_COMMIT_IF_FOUND
+                : ReadProof.FIRST;
     }
 
     /// Whether the query is like `SELECT 1`. The syntax tree decides, since the analyzer turns a
@@ -70,17 +86,18 @@ final class StrictReadExemptions {
         return argument instanceof Expression.AConst || argument instanceof Expression.ParamRef;
     }
 
-    private static boolean isPlainInsert(Query query, Plan.Statement plan, CatalogView catalog) {
-        if (!(plan.root() instanceof Plan.Modify modify)
-                || modify.command() != Query.Command.INSERT
-                || !plan.subPlans().isEmpty()
-                || !modify.table().triggers().isEmpty()
-                || modify.table().isPartitioned()
-                || !isValues(modify.input())
-                || !query.ctes.isEmpty()
-                || !alwaysWrites(modify)) {
-            return false;
-        }
+    /// Whether an UPDATE or DELETE names one row by a unique key, and shows the client nothing of
+    /// it.
+    private static boolean changesOneRow(Plan.Modify modify) {
+        var input =
+                modify.input() instanceof Plan.Project project ? project.input() : modify.input();
+        return modify.command() != Query.Command.MERGE
+                && modify.returning().isEmpty()
+                && input instanceof Plan.IndexScan scan
+                && scan.isUniqueMatch();
+    }
+
+    private static boolean runsNoUserCode(Query query, Plan.Modify modify, CatalogView catalog) {
         // The query still has the calls that the planner has folded away.
         var expressions = new ArrayList<Expr>();
         collect(query, expressions);

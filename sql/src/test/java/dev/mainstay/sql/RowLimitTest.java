@@ -109,7 +109,7 @@ class RowLimitTest {
                 .hasMessageContaining("violates foreign key constraint");
     }
 
-    private record NoArguments() implements BoundArguments {
+    record NoArguments() implements BoundArguments {
 
         @Override
         public int count() {

@@ -120,6 +120,37 @@ class StrictReadsTest {
                         "! 42501"));
     }
 
+    static List<Case> changesByKey() {
+        return List.of(
+                new Case(
+                        "insert into plain values (8)",
+                        "update plain set m = 'sad' where a = 8",
+                        "UPDATE 1"),
+                new Case(
+                        "begin",
+                        "insert into plain values (8)",
+                        "delete from plain where a = 8",
+                        "DELETE 1"),
+                new Case("delete from plain", "update plain set m = 'sad' where a = 7", "UPDATE 0"),
+                new Case(
+                        "update plain set m = 'sad'",
+                        "delete from plain where a = 7 and m = 'sad'",
+                        "DELETE 1"),
+                new Case(
+                        "insert into plain values (8)",
+                        "delete from plain where a in (7, 8)",
+                        "DELETE 2"),
+                new Case(
+                        "update plain set m = 'sad'",
+                        "delete from plain where a = 7 returning m",
+                        "sad"),
+                new Case(
+                        "set role app",
+                        "revoke delete on plain from app",
+                        "delete from plain where a = 7",
+                        "! 42501"));
+    }
+
     private static Sessions sessions(MemoryReplica replica, TransactionManager transactions) {
         var engine = new SqlEngine(transactions, new OneNodeCluster());
         replica.setCounting(engine::serveSequenceRequest);
@@ -148,7 +179,7 @@ class StrictReadsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("cases")
+    @MethodSource({"cases", "changesByKey"})
     void throughAFollower(Case test) {
         here.setStandby(true);
         there.setStandby(false);
@@ -160,7 +191,7 @@ class StrictReadsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("cases")
+    @MethodSource({"cases", "changesByKey"})
     void onALeaderThatWasDeposedWithoutItsKnowledge(Case test) {
         assertThat(ask(test.before)).doesNotContain("! ");
         here.lag(true);
@@ -189,6 +220,31 @@ class StrictReadsTest {
         changeThere("create table fresh ()");
 
         assertThat(ask("commit")).startsWith("COMMIT");
+    }
+
+    @Test
+    void aChangeOfOneRow_costsAStrictRead_onlyIfItFindsNoRow() {
+        long before = here.proofs();
+
+        assertThat(ask("update plain set m = 'sad' where a = 7")).startsWith("UPDATE 1");
+        assertThat(ask("delete from plain where a = 7")).startsWith("DELETE 1");
+        assertThat(here.proofs()).isEqualTo(before);
+
+        assertThat(ask("delete from plain where a = 7")).startsWith("DELETE 0");
+        assertThat(here.proofs()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void onlyTheBindThatArrivedWithItsParse_sharesItsStrictRead() {
+        long before = here.proofs();
+
+        session.parse("", "select v from t", List.of());
+        session.expectBind("");
+        session.bind("first", "", new RowLimitTest.NoArguments(), new short[0]);
+        assertThat(here.proofs()).isEqualTo(before + 1);
+
+        session.bind("second", "", new RowLimitTest.NoArguments(), new short[0]);
+        assertThat(here.proofs()).isEqualTo(before + 2);
     }
 
     @Test

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// The interface through which this node's APIs (SQL, etcd, HTTP) read and write the replicated
 /// database.
 ///
-/// Deadlines are values of [System#nanoTime].
+/// Deadlines are values of [System#nanoTime]. Callbacks run on the event loop, but a [WakeUp] may
+/// run on any thread.
 public interface Gateway {
 
     /// Returns a new transaction id of this node.
@@ -53,6 +54,11 @@ public interface Gateway {
 
     /// Calls `ready` on the event loop once this node's store contains `revision`.
     void whenAtRevision(long revision, long deadline, Consumer<Readiness> ready);
+
+    /// Calls `applied` once this node has applied all entries that it knows to be committed now.
+    default void whenCaughtUp(WakeUp<Readiness> applied) {
+        applied.accept(Readiness.READY);
+    }
 
     /// Returns the current store. Do not cache it: installing a checkpoint replaces it.
     Store store();

@@ -300,6 +300,11 @@ public final class GroupGateway implements Gateway {
     }
 
     @Override
+    public void whenCaughtUp(WakeUp<Readiness> applied) {
+        parts().reads.whenCaughtUp(applied);
+    }
+
+    @Override
     public long stalenessMillis() {
         return isFenced() ? -1 : parts().reads.stalenessMillis();
     }

@@ -163,8 +163,11 @@ public final class PendingCommand {
     synchronized @Nullable Consumer<Outcome> takeListener() {
         var taken = listeners;
         listeners = null;
-        return taken == null
-                ? null
+        if (taken == null) {
+            return null;
+        }
+        return taken.size() == 1
+                ? taken.getFirst()
                 : outcome -> taken.forEach(listener -> PendingCommands.deliver(listener, outcome));
     }
 

@@ -258,7 +258,9 @@ final class PendingCommands implements AwaitedTransactions {
         }
         remove(call);
         var listener = call.takeListener();
-        if (listener != null) {
+        if (listener instanceof WakeUp) {
+            deliver(listener, outcome(at, result, call));
+        } else if (listener != null) {
             answers.add(new Answer(listener, outcome(at, result, call)));
         }
     }

@@ -6,12 +6,13 @@ import dev.mainstay.server.group.AppliedIndex;
 import dev.mainstay.server.group.GroupStateMachine;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Delays a read until this node's state satisfies the read mode. Any thread; callbacks run on the
-/// event loop.
+/// event loop, except a [WakeUp].
 final class ReadBarriers {
 
     private static final long RETRY_MILLIS = 20;
@@ -64,15 +65,15 @@ final class ReadBarriers {
     private final class Wait implements AppliedIndex.Waiter {
         private final long deadline;
 
-        /// Volatile: the event loop writes it, the waiting list reads it.
-        private volatile boolean isOver;
+        private final boolean isWakeUp;
 
-        /// Only the event loop touches it after the constructor.
-        private @Nullable Consumer<Readiness> ready;
+        /// Null once the wait is over.
+        private final AtomicReference<@Nullable Consumer<Readiness>> ready;
 
         Wait(long deadline, Consumer<Readiness> ready) {
             this.deadline = deadline;
-            this.ready = ready;
+            this.ready = new AtomicReference<>(ready);
+            isWakeUp = ready instanceof WakeUp;
         }
 
         /// The timeout, which [#end] cancels so that the timer does not keep thousands of finished
@@ -99,24 +100,33 @@ final class ReadBarriers {
 
         @Override
         public boolean isOver() {
-            return isOver;
+            return ready.get() == null;
+        }
+
+        @Override
+        public boolean isWakeUp() {
+            return isWakeUp;
         }
 
         private void end(Readiness how) {
-            threads.eventLoop()
-                    .execute(() -> {
-                        var listener = ready;
-                        ready = null;
-                        isOver = true;
-                        if (listener != null) {
-                            var timeout = overdue;
-                            if (timeout != null) {
-                                timeout.cancel(false);
-                            }
-                            listener.accept(how);
-                        }
-                    });
+            var listener = ready.getAndSet(null);
+            if (listener == null) {
+                return;
+            }
+            var timeout = overdue;
+            if (timeout != null) {
+                timeout.cancel(false);
+            }
+            if (isWakeUp) {
+                listener.accept(how);
+            } else {
+                threads.eventLoop().execute(() -> listener.accept(how));
+            }
         }
+    }
+
+    void whenCaughtUp(WakeUp<Readiness> applied) {
+        machine.appliedIndex().whenAtLeast(log.committed().value(), new Wait(0, applied));
     }
 
     void whenAtRevision(long revision, long deadline, Consumer<Readiness> ready) {

@@ -91,11 +91,13 @@ public final class WriteFence {
 
     /// Wraps the callback of a read that must be up to date, so that the read fails under a fence.
     Consumer<Readiness> guard(Consumer<Readiness> ready) {
-        return readiness ->
-                ready.accept(
-                        isFenced()
-                                ? new Readiness.NoLeader(
-                                        "the cluster is fenced: another site takes over")
-                                : readiness);
+        Consumer<Readiness> guarded =
+                readiness ->
+                        ready.accept(
+                                isFenced()
+                                        ? new Readiness.NoLeader(
+                                                "the cluster is fenced: another site takes over")
+                                        : readiness);
+        return ready instanceof WakeUp ? (WakeUp<Readiness>) guarded::accept : guarded;
     }
 }

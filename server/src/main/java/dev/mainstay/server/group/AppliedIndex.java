@@ -17,8 +17,14 @@ public final class AppliedIndex {
     /// A callback that waits for an index.
     public interface Waiter {
 
-        /// Called at once on the caller's thread, or later on the apply thread. Must not block.
+        /// Called at once on the caller's thread, or later on the event loop. Must not block.
         void reached();
+
+        /// Returns whether [#reached] only wakes a thread, so that the apply thread calls it
+        /// itself.
+        default boolean isWakeUp() {
+            return false;
+        }
 
         /// Returns whether the waiter has given up. Any thread.
         default boolean isOver() {
@@ -102,7 +108,12 @@ public final class AppliedIndex {
             }
             var due = new ArrayList<Runnable>();
             while (!waiters.isEmpty() && waiters.peek().index <= index) {
-                due.add(waiters.poll().waiter::reached);
+                var waiter = waiters.poll().waiter;
+                if (waiter.isWakeUp()) {
+                    waiter.reached();
+                } else {
+                    due.add(waiter::reached);
+                }
             }
             return due;
         } finally {

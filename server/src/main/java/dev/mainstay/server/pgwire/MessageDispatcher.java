@@ -84,7 +84,11 @@ final class MessageDispatcher {
             types.add(in.getInt());
         }
         in.finish();
+        boolean isBindWaiting = in.isFollowedBy('B');
         session.parse(name, text, types);
+        if (isBindWaiting) {
+            session.expectBind(name);
+        }
         out.writeEmpty('1');
     }
 

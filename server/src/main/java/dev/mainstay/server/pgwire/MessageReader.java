@@ -87,6 +87,11 @@ final class MessageReader {
         return next < end;
     }
 
+    /// Returns whether a message of this type has begun to arrive behind the current one.
+    boolean isFollowedBy(char type) {
+        return hasMore() && buffer[next] == type;
+    }
+
     /// Reads a startup packet, which has no type byte. Returns its length without the length word.
     int readStartupPacket(int max) throws IOException {
         release();

@@ -9,19 +9,24 @@ import dev.mainstay.sql.kind.OperatorKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up the operators that exist in a database, with their schemas.
 public final class OperatorCatalog {
 
-    /// The user-defined operators of one catalog state.
-    private record ByName(Map<String, List<Operator>> operators) {
+    /// The operators of one catalog state.
+    ///
+    /// @param operators the user-defined ones
+    /// @param all the results of [#named] so far, unless they were empty
+    private record ByName(Map<String, List<Operator>> operators, Map<String, List<Operator>> all) {
         static ByName of(CatalogView catalog) {
             return new ByName(
                     UserOperator.all(catalog).stream()
                             .map(OperatorCatalog::opaque)
-                            .collect(Collectors.groupingBy(Operator::name)));
+                            .collect(Collectors.groupingBy(Operator::name)),
+                    new ConcurrentHashMap<>());
         }
     }
 
@@ -66,6 +71,11 @@ public final class OperatorCatalog {
 
     /// Returns the operators of this name in all schemas.
     public static List<Operator> named(CatalogView catalog, String name) {
+        var own = (ByName) catalog.derived().computeIfAbsent("operators", _ -> ByName.of(catalog));
+        var known = own.all.get(name);
+        if (known != null) {
+            return known;
+        }
         var found = new CheckedList<Operator>();
         for (var builtIn : BuiltInOperators.named(name)) {
             var placed = placed(catalog, builtIn);
@@ -73,8 +83,10 @@ public final class OperatorCatalog {
                 found.add(placed);
             }
         }
-        var own = (ByName) catalog.derived().computeIfAbsent("operators", _ -> ByName.of(catalog));
         found.addAll(own.operators.getOrDefault(name, List.of()));
+        if (!found.isEmpty()) {
+            own.all.put(name, List.copyOf(found));
+        }
         return found;
     }
 

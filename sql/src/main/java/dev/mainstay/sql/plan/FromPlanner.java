@@ -196,7 +196,7 @@ final class FromPlanner {
         level.orders.equate(graph.classes);
         useInJoins(graph);
         var useful = new UsefulOrders(graph, wanted);
-        var selectivity = new Selectivity(new ColumnEstimates(level));
+        var selectivity = new Selectivity(new ColumnEstimates(level), graph.impliedFilters);
         var finder = new TablePaths(graph, selectivity, useful);
         var subqueries = new SubqueryPaths(graph, selectivity, useful, finder);
         var tables = new ArrayList<JoinRelation>();

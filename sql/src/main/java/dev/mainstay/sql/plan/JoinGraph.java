@@ -19,6 +19,9 @@ final class JoinGraph {
     /// Conditions that reference no table and become a one-time filter.
     final List<Expr> oneTimeFilters = new ArrayList<>();
 
+    /// The filters that [OrRestrictions] has derived from each join condition.
+    final Map<Expr, List<Expr>> impliedFilters = new HashMap<>();
+
     private final Map<Long, List<Clause>> filters = new HashMap<>();
     private final List<Clause> joinClauses = new ArrayList<>();
 
@@ -175,6 +178,14 @@ final class JoinGraph {
             return;
         }
         add(new Clause(level, condition, delay.tables(), 0, delay.nullable(), null));
+        if (delay.nullable() == 0) {
+            var implied = OrRestrictions.of(condition, level);
+            implied.forEach(
+                    filter -> add(new Clause(level, filter, level.bits(filter), 0, 0, null)));
+            if (!implied.isEmpty()) {
+                impliedFilters.put(condition, implied);
+            }
+        }
     }
 
     /// Files the ON condition of an outer join. A condition on the right side alone filters that

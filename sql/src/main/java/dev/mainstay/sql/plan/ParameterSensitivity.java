@@ -33,7 +33,8 @@ public final class ParameterSensitivity {
                         .filter(step ->
                                 PlanTree.inputs(step).isEmpty() && !(step instanceof Plan.Result))
                         .toList();
-        if (steps.stream().noneMatch(step -> usesParameter(step, generic))
+        if (scans.stream().allMatch(ParameterSensitivity::hasFixedSize)
+                || steps.stream().noneMatch(step -> usesParameter(step, generic))
                 || (scans.size() == 1 && isSettled(scans.getFirst(), steps))) {
             return false;
         }
@@ -46,8 +47,18 @@ public final class ParameterSensitivity {
                                 scan.cost().total() > threshold && filtersByParameter(scan));
     }
 
-    /// Returns whether the only scan has all parameters in its bounds, and a LIMIT can stop it.
+    /// Returns whether a scan reads no more rows for some values than the generic plan expects.
+    private static boolean hasFixedSize(Plan scan) {
+        return scan instanceof Plan.ValuesScan
+                || (scan instanceof Plan.IndexScan index && index.isUniqueMatch());
+    }
+
+    /// Returns whether there is no better way to run the only scan: it calls a function, or it has
+    /// all parameters in its bounds and a LIMIT can stop it.
     private static boolean isSettled(Plan scan, List<Plan> steps) {
+        if (scan instanceof Plan.FunctionScan) {
+            return true;
+        }
         return scan instanceof Plan.IndexScan
                 && !filtersByParameter(scan)
                 && steps.stream()

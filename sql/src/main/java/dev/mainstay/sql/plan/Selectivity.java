@@ -10,6 +10,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,15 @@ final class Selectivity {
 
     private final ColumnEstimates estimates;
 
+    /// See [JoinGraph#impliedFilters]. The rows that these filters drop must not count twice.
+    private final Map<Expr, List<Expr>> impliedFilters;
+
     Selectivity(ColumnEstimates estimates) {
+        this(estimates, Map.of());
+    }
+
+    Selectivity(ColumnEstimates estimates, Map<Expr, List<Expr>> impliedFilters) {
+        this.impliedFilters = impliedFilters;
         this.estimates = estimates;
     }
 
@@ -123,7 +132,9 @@ final class Selectivity {
                             for (var part : e.arguments()) {
                                 none *= 1 - of(part);
                             }
-                            yield 1 - none;
+                            var implied = impliedFilters.isEmpty() ? null : impliedFilters.get(e);
+                            double kept = implied == null ? 1 : of(implied);
+                            yield kept > 1 - none ? (1 - none) / kept : 1;
                         }
                     };
             case Expr.OperatorCall e -> operator(e);

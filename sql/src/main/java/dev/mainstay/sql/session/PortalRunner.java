@@ -28,6 +28,11 @@ final class PortalRunner {
     /// The number of Execute messages since the last Sync.
     private int executions;
 
+    /// The statement of [#shareSnapshot], and the number of the statement that its Parse has begun.
+    private @Nullable CompiledStatement justParsed;
+
+    private long parsedAt;
+
     /// How to retry a transaction.
     ///
     /// @param position where the statement's output begins in the client's buffer
@@ -85,7 +90,15 @@ final class PortalRunner {
         }
     }
 
+    /// Lets the next Bind go on with the snapshot and the locks of a statement's Parse, as a simple
+    /// Query does. That saves a strict read.
+    void shareSnapshot(CompiledStatement parsed) {
+        justParsed = parsed.isPlanned() ? parsed : null;
+        parsedAt = context.statement();
+    }
+
     /// Handles Bind: creates a portal from a prepared statement.
+    @SuppressWarnings("ReferenceEquality") // an equal statement may be from an earlier Parse
     void bind(
             String name,
             NamedStatements.Named named,
@@ -93,6 +106,8 @@ final class PortalRunner {
             BoundArguments arguments,
             short[] formats) {
         var compiled = named.compiled;
+        boolean isCurrent = compiled == justParsed && parsedAt == context.statement();
+        justParsed = null;
         if (!compiled.isEmpty()) {
             Session.checkNotFailed(context, compiled.source().statement());
             context.block.start(context.env.statementMicros());
@@ -108,7 +123,7 @@ final class PortalRunner {
                             + expected);
         }
         if (!compiled.isEmpty()) {
-            compiled = compiler.refresh(compiled);
+            compiled = isCurrent ? compiled : compiler.refresh(compiled);
             named.compiled = compiled;
             named.countRun(context.settings);
         }
@@ -209,6 +224,7 @@ final class PortalRunner {
     void forgetAttempt() {
         retryAtSync = null;
         executions = 0;
+        justParsed = null;
     }
 
     private Portal newPortal(

@@ -36,7 +36,7 @@ record RunningStatement(
 
     /// Like [#of], with the row count in the tag.
     static RunningStatement counted(
-            List<ResultColumn> columns, Iterator<@Nullable Object[]> rows, String tag) {
+            @Nullable List<ResultColumn> columns, Iterator<@Nullable Object[]> rows, String tag) {
         return new RunningStatement(columns, new Listed(rows), tag, true, TEXT);
     }
 

@@ -237,6 +237,11 @@ public final class Session implements AutoCloseable {
         context.statements.add(name, compiler.compile(source, types), false);
     }
 
+    /// Reports that the next message is a Bind, which had arrived before `statement` was parsed.
+    public void expectBind(String statement) {
+        portals.shareSnapshot(context.statements.get(statement).compiled);
+    }
+
     /// Handles Bind.
     ///
     /// @param formats the formats of the result columns; see [SessionClient#columns]

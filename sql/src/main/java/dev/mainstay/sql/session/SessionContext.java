@@ -174,14 +174,19 @@ final class SessionContext {
             return;
         }
         statement++;
-        if (block.awaitAsyncCommits(needed == ReadProof.FIRST, cancellation::check)) {
+        if (block.awaitAsyncCommits(needed.readsRows(), cancellation::check)) {
             lostCommits.report();
         }
         // A function's snapshot need only be as new as that of its calling statement.
         var proof = !isInside ? needed : isProvenSince ? ReadProof.NONE : ReadProof.FIRST;
         env.begin(block.beginStatement(proof));
         isProvenSince = isInside || proof == ReadProof.FIRST;
-        unproven = proof == ReadProof.AT_COMMIT ? statement : -1;
+        unproven = proof.isDeferred() ? statement : -1;
+    }
+
+    /// Returns whether the current statement may have an unproven snapshot.
+    boolean isUnproven() {
+        return unproven == statement;
     }
 
     /// Returns the error to send to the client. If the statement ran with an unproven snapshot,

@@ -169,6 +169,8 @@ final class StatementCompiler {
                     when insert.selectStmt() == null
                             || !insert.selectStmt().valuesLists().isEmpty() ->
                     ReadProof.AT_COMMIT;
+            case PreparableStmt.UpdateStmt _, PreparableStmt.DeleteStmt _ ->
+                    ReadProof.AT_COMMIT_IF_FOUND;
             default -> ReadProof.FIRST;
         };
     }

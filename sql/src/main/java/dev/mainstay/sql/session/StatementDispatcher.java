@@ -11,7 +11,10 @@ import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.routine.RoutineExecutor;
+import dev.mainstay.sql.txn.ReadProof;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +95,9 @@ final class StatementDispatcher {
             context.block.checkWritable(CommandTag.of(statement));
         }
         var rows = context.engine().run(plan, arguments, context.work());
+        if (plan.proof() == ReadProof.AT_COMMIT_IF_FOUND && context.isUnproven()) {
+            return changeOneRow(compiled, statement, arguments, rows);
+        }
         var tag =
                 switch (statement) {
                     case PreparableStmt.SelectStmt _ -> "SELECT";
@@ -101,6 +107,26 @@ final class StatementDispatcher {
         boolean isCounted = !(statement instanceof PreparableStmt.CallStmt);
         return new RunningStatement(
                 compiled.columns(), rows, tag, isCounted, RunningStatement.TEXT);
+    }
+
+    /// Runs an UPDATE or DELETE of one row with an unproven snapshot. If it finds no row, it has
+    /// done nothing, and runs again unless the snapshot proves to have been fresh.
+    private RunningStatement changeOneRow(
+            CompiledStatement compiled,
+            PreparableStmt statement,
+            @Nullable Object[] arguments,
+            Rows rows) {
+        var written = new ArrayList<@Nullable Object[]>(1);
+        try (rows) {
+            for (var row = rows.next(); row != null; row = rows.next()) {
+                written.add(row);
+            }
+        }
+        if (written.isEmpty()
+                && !context.node.transactions().leaderSnapshots().wasFresh(context.transaction())) {
+            return query(context.compiler.refresh(compiled), statement, arguments);
+        }
+        return RunningStatement.counted(null, written.iterator(), CommandTag.of(statement));
     }
 
     private static Engine.Prepared planOf(CompiledStatement compiled) {

@@ -180,8 +180,7 @@ final class TransactionBlock {
             current.tables().deferSnapshot();
         }
         boolean isKept = level() != Isolation.READ_COMMITTED;
-        boolean mayAssume =
-                proof == ReadProof.AT_COMMIT && !isKept && recency.mode() == Recency.Mode.STRICT;
+        boolean mayAssume = proof.isDeferred() && !isKept && recency.mode() == Recency.Mode.STRICT;
         if (!mayAssume || !transactions.leaderSnapshots().beginStatement(current)) {
             current.beginStatement(isKept || proof != ReadProof.NONE);
         }

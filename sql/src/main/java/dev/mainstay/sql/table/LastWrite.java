@@ -40,6 +40,9 @@ final class LastWrite {
     /// Returns the function that appends the system columns to the row which a step has just
     /// written, as far as RETURNING reads them: see [Plan.Modify#WRITTEN_SYSTEM_COLUMNS].
     UnaryOperator<@Nullable Object[]> forReturning(Plan.Modify plan) {
+        if (plan.returning().isEmpty()) {
+            return written -> written;
+        }
         int first = plan.table().columns().size() + 1;
         var attributes = Plan.Modify.WRITTEN_SYSTEM_COLUMNS;
         int[] used =

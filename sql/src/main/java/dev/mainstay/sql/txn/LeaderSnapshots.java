@@ -6,7 +6,8 @@ import dev.mainstay.sql.txn.ReplicatedStore.Effects;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import org.jspecify.annotations.Nullable;
 
-/// Saves a plain INSERT the round trip to a majority that a strict read costs. Thread-safe.
+/// Saves a plain INSERT, and an UPDATE or DELETE of one row, the round trip to a majority that a
+/// strict read costs. Thread-safe.
 ///
 /// A leader that has applied everything it knows to be committed has all acknowledged writes,
 /// unless another node was elected without its knowledge. So the statement assumes that its node
@@ -42,6 +43,7 @@ public final class LeaderSnapshots {
         store.catchUp();
         transaction.beginStatement(false);
         views.assumed = new Leadership(term, nanos, views.current().view().position().revision());
+        views.isAssuming = true;
         return true;
     }
 
@@ -58,13 +60,21 @@ public final class LeaderSnapshots {
     /// Checks a failed statement that began with [#beginStatement]. Throws 40001 if a stale
     /// snapshot may have caused the failure, and 57P03 if that cannot be determined.
     public void checkError(Transaction transaction) {
-        var assumed = transaction.snapshots().assumed;
-        if (assumed != null && !isProven(assumed)) {
-            store.open(Recency.STRICT).close();
-            if (store.term() != assumed.term) {
-                throw stale();
-            }
+        if (!wasFresh(transaction)) {
+            throw stale();
         }
+    }
+
+    /// Returns whether the current statement's snapshot had all acknowledged commits, and false if
+    /// this node has lost its leadership since. Throws 57P03 if no majority answers.
+    public boolean wasFresh(Transaction transaction) {
+        var views = transaction.snapshots();
+        var assumed = views.assumed;
+        if (assumed == null || !views.isAssuming || isProven(assumed)) {
+            return true;
+        }
+        store.open(Recency.STRICT).close();
+        return store.term() == assumed.term;
     }
 
     /// Returns effects that can commit only if the assumption was true or harmless. Throws 40001 if

@@ -10,6 +10,20 @@ public enum ReadProof {
     /// catalog and the keys that it locks, and always writes.
     AT_COMMIT,
 
+    /// Like [#AT_COMMIT] if the statement writes the one row that it names by a unique key. If it
+    /// finds no row, then before the client learns that.
+    AT_COMMIT_IF_FOUND,
+
     /// Before the statement begins.
-    FIRST
+    FIRST;
+
+    /// Returns whether a statement on the leader begins with an unproven snapshot.
+    public boolean isDeferred() {
+        return this == AT_COMMIT || this == AT_COMMIT_IF_FOUND;
+    }
+
+    /// Returns whether the statement searches its snapshot for rows.
+    public boolean readsRows() {
+        return this == AT_COMMIT_IF_FOUND || this == FIRST;
+    }
 }

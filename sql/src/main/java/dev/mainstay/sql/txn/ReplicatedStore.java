@@ -77,6 +77,9 @@ public interface ReplicatedStore {
     /// Whether a key that existed at `revision` has never been deleted since.
     boolean hasExistedSince(byte[] key, long revision);
 
+    /// Returns false if no revision after this one has written a marker of [RowMoves].
+    boolean mayHaveMovedRowsSince(long revision);
+
     /// Estimates how many bytes the keys `from <= key < to` take on this node; 0 if unknown.
     long sizeOf(byte[] from, byte[] to);
 

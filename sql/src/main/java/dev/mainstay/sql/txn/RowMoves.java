@@ -188,7 +188,10 @@ public final class RowMoves {
             return null;
         }
         try (var view = store.open()) {
-            var note = view.history().firstWrittenAfter(Key.wrap(key(row)), from);
+            var note =
+                    store.mayHaveMovedRowsSince(from)
+                            ? view.history().firstWrittenAfter(Key.wrap(key(row)), from)
+                            : null;
             if (note == null) {
                 return now != null && store.hasExistedSince(row, from)
                         ? null

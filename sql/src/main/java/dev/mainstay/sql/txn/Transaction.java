@@ -132,6 +132,7 @@ public final class Transaction {
     public void beginStatement(boolean isProven) {
         isCancelled = false;
         command++;
+        snapshots.isAssuming &= !isProven || snapshots.depth() > 0;
         locks.beginStatement();
         privateRanges.beginCommand(command, snapshots.hasOthers());
         if (snapshots.hasBegun() && isolation != Isolation.READ_COMMITTED) {

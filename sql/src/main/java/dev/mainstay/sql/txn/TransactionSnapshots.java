@@ -42,6 +42,9 @@ public final class TransactionSnapshots {
     /// The assumption of the last statement with an unproven snapshot; null if there was none.
     LeaderSnapshots.@Nullable Leadership assumed;
 
+    /// Whether the client's current statement is the one that has made this assumption.
+    boolean isAssuming;
+
     /// When the oldest view was opened, by [System#nanoTime]; 0 if there is none. Volatile: written
     /// by the session's thread and read by the watchdog.
     private volatile long sinceNanos;

@@ -299,6 +299,11 @@ public final class MemoryReplica implements ReplicatedStore {
     }
 
     @Override
+    public boolean mayHaveMovedRowsSince(long revision) {
+        return store.mayHaveMovedRowsSince(revision);
+    }
+
+    @Override
     public boolean hasExistedSince(byte[] key, long revision) {
         return store.hasExistedSince(key, revision);
     }

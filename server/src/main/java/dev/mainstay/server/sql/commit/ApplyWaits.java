@@ -3,6 +3,7 @@ package dev.mainstay.server.sql.commit;
 import static dev.mainstay.server.sql.commit.CommitVerdicts.unavailable;
 
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.util.concurrent.locks.LockSupport;
@@ -55,10 +56,8 @@ final class ApplyWaits {
 
     /// Waits for everything that this node knows to be committed.
     void catchUp() {
-        var committed = gateway.status().committed();
-        long began = System.nanoTime();
-        while (gateway.status().applied().compareTo(committed) < 0) {
-            PollBackoff.pause(began);
-        }
+        var applied = new BlockingReply<Readiness>();
+        gateway.whenCaughtUp(applied);
+        applied.awaitUninterruptibly();
     }
 }

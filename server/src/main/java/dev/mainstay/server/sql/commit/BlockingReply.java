@@ -1,12 +1,12 @@
 package dev.mainstay.server.sql.commit;
 
+import dev.mainstay.server.gateway.WakeUp;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A single result that any thread delivers to the thread that created this object. A blocking
 /// queue would cost two locks, and every statement waits at least once.
-final class BlockingReply<T> implements Consumer<T> {
+final class BlockingReply<T> implements WakeUp<T> {
 
     private static final long CHECK_NANOS = 25_000_000;
 
@@ -16,7 +16,9 @@ final class BlockingReply<T> implements Consumer<T> {
     @Override
     public void accept(T given) {
         value = given;
-        LockSupport.unpark(waiter);
+        if (!waiter.equals(Thread.currentThread())) {
+            LockSupport.unpark(waiter);
+        }
     }
 
     T take() throws InterruptedException {
@@ -29,6 +31,17 @@ final class BlockingReply<T> implements Consumer<T> {
             given = value;
         }
         return given;
+    }
+
+    void awaitUninterruptibly() {
+        boolean isInterrupted = false;
+        while (value == null) {
+            LockSupport.park(this);
+            isInterrupted |= Thread.interrupted();
+        }
+        if (isInterrupted) {
+            waiter.interrupt();
+        }
     }
 
     /// Like [#take()], but runs `check`, which may throw, every 25 ms while it waits.

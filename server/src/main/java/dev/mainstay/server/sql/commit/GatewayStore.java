@@ -236,6 +236,11 @@ public final class GatewayStore implements ReplicatedStore {
     }
 
     @Override
+    public boolean mayHaveMovedRowsSince(long revision) {
+        return gateway.store().mayHaveMovedRowsSince(revision);
+    }
+
+    @Override
     public boolean hasExistedSince(byte[] key, long revision) {
         return gateway.store().hasExistedSince(key, revision);
     }
