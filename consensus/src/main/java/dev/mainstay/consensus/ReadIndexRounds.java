@@ -94,7 +94,7 @@ public final class ReadIndexRounds implements AutoCloseable {
         }
     }
 
-    private record Waiter(boolean hereOnly, Consumer<ReadIndex> done) {}
+    private record Waiter(boolean hereOnly, boolean isThread, Consumer<ReadIndex> done) {}
 
     private final LocalMember local;
     private final Peers peers;
@@ -126,7 +126,7 @@ public final class ReadIndexRounds implements AutoCloseable {
         this(local, peers, peers::term, timer, timeout);
     }
 
-    /// Takes ownership of `terms`.
+    /// Takes ownership of `terms`, which serves the rounds that begin with a [#readForThread].
     public ReadIndexRounds(
             LocalMember local,
             Peers peers,
@@ -143,12 +143,17 @@ public final class ReadIndexRounds implements AutoCloseable {
 
     /// See [ReplicatedLog#readIndex].
     public void read(Consumer<ReadIndex> done) {
-        join(new Waiter(false, done));
+        join(new Waiter(false, false, done));
+    }
+
+    /// See [ReplicatedLog#readIndexForThread].
+    public void readForThread(Consumer<ReadIndex> done) {
+        join(new Waiter(false, true, done));
     }
 
     /// Like [#read], but succeeds only if this member is the leader. Serves requests from peers.
     public void readHere(Consumer<ReadIndex> done) {
-        join(new Waiter(true, done));
+        join(new Waiter(true, false, done));
     }
 
     private void join(Waiter waiter) {
@@ -357,7 +362,8 @@ public final class ReadIndexRounds implements AutoCloseable {
         /// form a majority.
         private void ask(Member voter) {
             try {
-                terms.ask(voter, reportedTerm -> recordTerm(voter.id(), reportedTerm));
+                Terms way = waiters.getFirst().isThread ? terms : peers::term;
+                way.ask(voter, reportedTerm -> recordTerm(voter.id(), reportedTerm));
             } catch (RuntimeException e) {
                 LOG.warn("{} cannot be asked: {}", voter, e.toString());
                 recordTerm(voter.id(), Peers.NO_ANSWER);

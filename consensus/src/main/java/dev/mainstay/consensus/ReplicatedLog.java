@@ -36,6 +36,12 @@ public interface ReplicatedLog extends AutoCloseable {
     /// once, on any thread, and must not block.
     void readIndex(Consumer<ReadIndex> done);
 
+    /// Like [#readIndex], for a thread that blocks until `done` wakes it. The confirmation then
+    /// avoids the event loop of [Peers], which is the faster way only for callers on that loop.
+    default void readIndexForThread(Consumer<ReadIndex> done) {
+        readIndex(done);
+    }
+
     /// Like [#readIndex], but succeeds only if this member is the leader. Serves requests from
     /// peers. It never forwards, so two members that each think the other leads cannot deadlock.
     default void readIndexHere(Consumer<ReadIndex> done) {

@@ -196,6 +196,11 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public void readIndexForThread(Consumer<ReadIndex> done) {
+        rounds.readForThread(done);
+    }
+
+    @Override
     public void readIndexHere(Consumer<ReadIndex> done) {
         rounds.readHere(done);
     }

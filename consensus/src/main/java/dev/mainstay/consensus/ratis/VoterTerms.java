@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 
-/// Asks voters for their terms on their Raft ports, which takes a fraction of the processor time of
+/// Asks voters for their terms on their Raft ports, which saves a blocked reader the event loops of
 /// [Peers#term]. It uses that call while a voter has no working [TermConnection]. Thread-safe.
 final class VoterTerms implements ReadIndexRounds.Terms {
 

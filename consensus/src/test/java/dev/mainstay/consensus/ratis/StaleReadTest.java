@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -154,13 +155,21 @@ class StaleReadTest {
         return options.electionTimeout(TIMEOUT);
     }
 
+    private static void readEitherWay(LocalGroup.Node node, Consumer<ReadIndex> done) {
+        if (ThreadLocalRandom.current().nextBoolean()) {
+            node.log().readIndex(done);
+        } else {
+            node.log().readIndexForThread(done);
+        }
+    }
+
     private static long cutTheLeaderOff(LocalGroup group, ScheduledExecutorService threads)
             throws Exception {
         var old = group.commit("v1");
         var restarting = group.followersOf(old).getFirst();
         var local = new ThisMember(old);
         try (var gullible = new ReadIndexRounds(local, new YesSayers(local), threads, TIMEOUT);
-                var reader = new Reader(old.log()::readIndex, threads);
+                var reader = new Reader(done -> readEitherWay(old, done), threads);
                 var gullibleReader = new Reader(gullible::read, threads)) {
             // A member that just started campaigns soon, while the old leader still waits.
             Await.until("a read before the cut", () -> !reader.reads.isEmpty());

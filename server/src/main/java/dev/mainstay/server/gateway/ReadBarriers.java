@@ -39,12 +39,20 @@ final class ReadBarriers {
     /// Gets a read index, waits until it is applied, and only then lets the read run. A state read
     /// earlier could miss a transaction that was acknowledged before this call.
     void whenStrict(long deadline, Consumer<Readiness> ready) {
-        log.readIndex(answer -> {
+        if (ready instanceof WakeUp) {
+            log.readIndexForThread(awaiting(deadline, ready));
+        } else {
+            log.readIndex(awaiting(deadline, ready));
+        }
+    }
+
+    private Consumer<ReadIndex> awaiting(long deadline, Consumer<Readiness> ready) {
+        return answer -> {
             switch (answer) {
                 case ReadIndex.Reach(var index) -> new Wait(deadline, ready).until(index.value());
                 case ReadIndex.NoLeader(var reason) -> strictAgain(deadline, reason, ready);
             }
-        });
+        };
     }
 
     private void strictAgain(long deadline, String reason, Consumer<Readiness> ready) {

@@ -1,5 +1,6 @@
 package dev.mainstay.statemachine.storage;
 
+import dev.mainstay.statemachine.storage.ByteReader.Peeked;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -14,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// such a reader uses or fills the slot.
 final class PointCache {
 
-    private static final int SLOT_BITS = 13;
+    private static final int SLOT_BITS = 15;
 
-    /// The most bytes of a key and its value, so the cache holds 8 MB at most.
-    private static final int BYTES_MAX = 960;
+    /// The most bytes of a key and its value, so the cache holds 17 MB at most.
+    private static final int BYTES_MAX = 448;
 
     /// The key is null in an empty slot, and the value is null for a key that does not exist.
     private static final class Slot {
@@ -40,9 +41,9 @@ final class PointCache {
     /// The empty slot of the batch that is being written. Writer only.
     private Slot emptied = new Slot(0, null, null);
 
-    /// Reads a key from the store.
+    /// Reads a key from the store. Returns null if it cannot tell without waiting for the disk.
     interface Source {
-        byte @Nullable [] get(byte[] key);
+        @Nullable Peeked get(byte[] key);
     }
 
     PointCache() {
@@ -57,21 +58,22 @@ final class PointCache {
     }
 
     /// Returns the key's value in `source`, a state that includes the first `seen` batches.
-    byte @Nullable [] get(byte[] key, long seen, Source source) {
+    @Nullable Peeked get(byte[] key, long seen, Source source) {
         int index = index(key);
         var slot = slots.get(index);
         if (slot.batch > seen) {
             return source.get(key);
         }
         if (Arrays.equals(slot.key, key)) {
-            return copy(slot.value);
+            return new Peeked(copy(slot.value));
         }
-        var value = source.get(key);
-        if (fits(key, value == null ? 0 : value.length)) {
+        var found = source.get(key);
+        var value = found == null ? null : found.value();
+        if (found != null && fits(key, value == null ? 0 : value.length)) {
             // This fails if a writer has come in between.
             slots.compareAndSet(index, slot, new Slot(slot.batch, key.clone(), copy(value)));
         }
-        return value;
+        return found;
     }
 
     /// Announces a write of the next batch. A key that is cached stays so, with its new value.

@@ -2,6 +2,7 @@ package dev.mainstay.statemachine.storage;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Holder;
 import org.rocksdb.ReadOptions;
@@ -43,9 +44,11 @@ record RocksReader(
                 return read(family, key);
             }
             var page = cachedRows(key);
-            return page != null
-                    ? page.get(key)
-                    : database.pointCache.get(key, batches, missing -> read(family, missing));
+            if (page != null) {
+                return page.get(key);
+            }
+            var found = database.pointCache.get(key, batches, _ -> new Peeked(read(family, key)));
+            return Objects.requireNonNull(found).value();
         } finally {
             lifetime.leave();
         }
@@ -74,21 +77,28 @@ record RocksReader(
         return database.waits.areFrequent();
     }
 
-    /// Uses `keyMayExist`, because a cache-only `get` throws for each key that is not cached.
     @Override
     public @Nullable Peeked peek(ColumnFamily family, byte[] key) {
         lifetime.enter();
         try {
-            var found = new Holder<byte[]>();
-            if (!database.rocks.keyMayExist(database.handle(family), options, key, found)) {
-                return new Peeked(null);
-            }
-            var value = found.getValue();
-            // RocksDB also returns an empty value when it has not loaded the value.
-            return value == null || value.length == 0 ? null : new Peeked(value);
+            var cache = database.pointCache;
+            return family == ColumnFamily.CURRENT && snapshot == null
+                    ? cache.get(key, cache.batches(), _ -> readFromMemory(family, key))
+                    : readFromMemory(family, key);
         } finally {
             lifetime.leave();
         }
+    }
+
+    /// Uses `keyMayExist`, because a cache-only `get` throws for each key that is not cached.
+    private @Nullable Peeked readFromMemory(ColumnFamily family, byte[] key) {
+        var found = new Holder<byte[]>();
+        if (!database.rocks.keyMayExist(database.handle(family), options, key, found)) {
+            return new Peeked(null);
+        }
+        var value = found.getValue();
+        // RocksDB also returns an empty value when it has not loaded the value.
+        return value == null || value.length == 0 ? null : new Peeked(value);
     }
 
     @Override
