@@ -235,6 +235,15 @@ class StrictReadsTest {
     }
 
     @Test
+    void aChangeOfOneRowWithinASavepoint_beginsWithAStrictRead() {
+        ask("begin; savepoint s");
+        long before = here.proofs();
+
+        assertThat(ask("delete from plain where a = 7")).startsWith("DELETE 1");
+        assertThat(here.proofs()).isEqualTo(before + 1);
+    }
+
+    @Test
     void onlyTheBindThatArrivedWithItsParse_sharesItsStrictRead() {
         long before = here.proofs();
 

@@ -179,6 +179,10 @@ final class SessionContext {
         }
         // A function's snapshot need only be as new as that of its calling statement.
         var proof = !isInside ? needed : isProvenSince ? ReadProof.NONE : ReadProof.FIRST;
+        if (proof == ReadProof.AT_COMMIT_IF_FOUND && block.hasSavepoints()) {
+            // After ROLLBACK TO, the commit would not check the row that the statement has counted.
+            proof = ReadProof.FIRST;
+        }
         env.begin(block.beginStatement(proof));
         isProvenSince = isInside || proof == ReadProof.FIRST;
         unproven = proof.isDeferred() ? statement : -1;
