@@ -131,6 +131,7 @@ class StrictReadsTest {
                         "insert into plain values (8)",
                         "delete from plain where a = 8",
                         "DELETE 1"),
+                new Case("begin", "delete from plain", "delete from plain where a = 7", "DELETE 0"),
                 new Case("delete from plain", "update plain set m = 'sad' where a = 7", "UPDATE 0"),
                 new Case(
                         "update plain set m = 'sad'",
@@ -231,15 +232,6 @@ class StrictReadsTest {
         assertThat(here.proofs()).isEqualTo(before);
 
         assertThat(ask("delete from plain where a = 7")).startsWith("DELETE 0");
-        assertThat(here.proofs()).isEqualTo(before + 1);
-    }
-
-    @Test
-    void aChangeOfOneRowWithinASavepoint_beginsWithAStrictRead() {
-        ask("begin; savepoint s");
-        long before = here.proofs();
-
-        assertThat(ask("delete from plain where a = 7")).startsWith("DELETE 1");
         assertThat(here.proofs()).isEqualTo(before + 1);
     }
 

@@ -179,8 +179,8 @@ final class SessionContext {
         }
         // A function's snapshot need only be as new as that of its calling statement.
         var proof = !isInside ? needed : isProvenSince ? ReadProof.NONE : ReadProof.FIRST;
-        if (proof == ReadProof.AT_COMMIT_IF_FOUND && block.hasSavepoints()) {
-            // After ROLLBACK TO, the commit would not check the row that the statement has counted.
+        if (proof == ReadProof.AT_COMMIT_IF_FOUND && block.isOpen()) {
+            // The client learns the row count before the commit checks it, and may never commit.
             proof = ReadProof.FIRST;
         }
         env.begin(block.beginStatement(proof));

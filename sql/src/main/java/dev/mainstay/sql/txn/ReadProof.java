@@ -10,8 +10,8 @@ public enum ReadProof {
     /// catalog and the keys that it locks, and always writes.
     AT_COMMIT,
 
-    /// Like [#AT_COMMIT] if the statement writes the one row that it names by a unique key. If it
-    /// finds no row, then before the client learns that.
+    /// Like [#AT_COMMIT] if the statement runs outside a transaction block, and writes the one row
+    /// that it names by a unique key. If it finds no row, then before the client learns that.
     AT_COMMIT_IF_FOUND,
 
     /// Before the statement begins.
