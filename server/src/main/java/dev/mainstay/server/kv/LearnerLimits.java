@@ -4,6 +4,7 @@ import dev.mainstay.client.proto.AuthenticateRequest;
 import dev.mainstay.client.proto.MemberListRequest;
 import dev.mainstay.client.proto.RangeRequest;
 import dev.mainstay.client.proto.StatusRequest;
+import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.gateway.Gateway;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -26,9 +27,11 @@ final class LearnerLimits implements ServerInterceptor {
             Metadata.Key.of("mainstay-cluster", Metadata.ASCII_STRING_MARSHALLER);
 
     private final Gateway gateway;
+    private final MemberId self;
 
     LearnerLimits(Gateway gateway) {
         this.gateway = gateway;
+        this.self = gateway.status().self();
     }
 
     @Override
@@ -38,7 +41,7 @@ final class LearnerLimits implements ServerInterceptor {
         if (!method.getFullMethodName().startsWith("etcdserverpb.")
                 || method.getFullMethodName().equals(BACKUP)
                 || metadata.containsKey(CLUSTER)
-                || !gateway.membership().isReplica(gateway.status().self())) {
+                || !gateway.membership().isReplica(self)) {
             return next.startCall(call, metadata);
         }
         if (method.getType() != MethodType.UNARY) {

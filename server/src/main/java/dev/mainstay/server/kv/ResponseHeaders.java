@@ -12,11 +12,13 @@ final class ResponseHeaders {
 
     private final Gateway gateway;
     private final long clusterId;
+    private final long memberId;
     private final AtomicLong highestTerm = new AtomicLong();
 
     ResponseHeaders(Gateway gateway) {
         this.gateway = gateway;
         this.clusterId = gateway.clusterId();
+        this.memberId = gateway.status().self().number();
     }
 
     ResponseHeader at(long revision) {
@@ -39,11 +41,12 @@ final class ResponseHeaders {
     }
 
     private ResponseHeader.Builder start() {
-        var status = gateway.status();
+        // The whole status takes the log's lock, which a busy leader should not do for each read.
+        long leading = gateway.leadingTerm();
         return ResponseHeader.newBuilder()
                 .setClusterId(clusterId)
-                .setMemberId(status.self().number())
-                .setRaftTerm(raised(status.term()));
+                .setMemberId(memberId)
+                .setRaftTerm(raised(leading != 0 ? leading : gateway.status().term()));
     }
 
     private long raised(long term) {
