@@ -6,4 +6,5 @@
     <encoder><pattern>%level %logger{0} %msg%n</pattern></encoder>
   </appender>
   <root level="ERROR"><appender-ref ref="errors"/></root>
+  <logger name="dev.mainstay.server.discovery" level="WARN"/>
 </configuration>

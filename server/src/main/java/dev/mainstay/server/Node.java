@@ -14,6 +14,7 @@ import dev.mainstay.server.backup.EtcdSnapshot;
 import dev.mainstay.server.cli.VersionProvider;
 import dev.mainstay.server.cluster.Switchover;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.console.Console;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.kv.EtcdServices;
 import dev.mainstay.server.kv.SnapshotSource;
@@ -110,6 +111,7 @@ public final class Node implements AutoCloseable {
         sql = SqlServer.open(config, identity, gateway, sqlDependencies, authenticators, accounts);
         // The health checks open last, so that a node that is ready accepts every client.
         http = HttpPort.open(config, gateway, metrics, httpSecurity);
+        http.serve(Console.PATH, new Console(config, sql.sessions(), sql.passwordLogin()));
         scheduleUpkeep();
         registerGauges();
     }
@@ -262,8 +264,22 @@ public final class Node implements AutoCloseable {
         metrics.add("gateway", gateway::gauges);
         metrics.add("links", core.links::gauges);
         metrics.add("archive", archiver::gauges);
-        metrics.add("subscriptions", sql::subscriptionGauges);
+
         metrics.add("file_handles", FileHandles.OF_PROCESS::gauges);
+        sql.registerMetrics(metrics);
+        var disk = config.directory().toFile();
+        metrics.gauge(
+                "disk_free_bytes",
+                "Free space on the data directory's disk.",
+                disk::getUsableSpace);
+        metrics.gauge("disk_size_bytes", "Size of the data directory's disk.", disk::getTotalSpace);
+        var certified = tls;
+        if (certified != null) {
+            metrics.gauge(
+                    "certificate_expiry_timestamp_seconds",
+                    "When this node's certificate or one of its issuers expires.",
+                    () -> certified.expiry().getEpochSecond());
+        }
     }
 
     private void scheduleUpkeep() {
@@ -271,6 +287,8 @@ public final class Node implements AutoCloseable {
         core.schedule(upkeep);
         upkeep.every(SQL_UPKEEP_MILLIS, sql::runUpkeep);
         upkeep.every(500, archiver::runUpkeep);
+        var disk = config.directory().toFile();
+        upkeep.every(1_000, () -> sql.sessions().load().sample(disk.getUsableSpace()));
         upkeep.onTimer(SQL_TICK_MILLIS, sql::tick);
         if (tls != null) {
             upkeep.every(10_000, this::recheckCertificates);

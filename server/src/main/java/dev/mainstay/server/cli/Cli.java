@@ -67,6 +67,7 @@ public final class Cli {
                         .addSubcommand(new RecoverCommand(starter))
                         .addSubcommand(new MoveInCommand())
                         .addSubcommand(new SettingsCommand())
+                        .addSubcommand(new DiscoverCommand())
                         .addSubcommand(new WarmupCommand(starter));
         return commands.setExecutionExceptionHandler(Cli::explain)
                 .setParameterExceptionHandler(Cli::explain);

@@ -241,6 +241,7 @@ final class LocalCluster {
                         + (isReadOnly ? " get hello" : " put hello world"));
         say("watch     bin/mainstay status --endpoints " + endpoints);
         say("health    http://" + httpAddress(nodes.getFirst()) + "/cluster");
+        say("console   http://" + httpAddress(nodes.getFirst()) + "/console/");
         if (isFenced) {
             say("The cluster is fenced, and takes no writes: see mainstay site --help");
         }

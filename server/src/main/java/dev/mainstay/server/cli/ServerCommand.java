@@ -6,6 +6,7 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.discovery.Discovery;
 import dev.mainstay.server.follow.ArchiveSource;
 import dev.mainstay.server.follow.FollowFile;
 import dev.mainstay.server.security.CertificateAuthority;
@@ -41,6 +42,8 @@ final class ServerCommand implements Callable<Integer> {
                     Identity.FOLLOW_FILE,
                     Identity.FOLLOW_FILE + ".new",
                     "lost+found",
+                    PeerJoin.MARKER,
+                    PeerJoin.MARKER + ".new",
                     CertificateAuthority.FOLDER,
                     CertificateAuthority.FOLDER + ".new");
 
@@ -128,6 +131,10 @@ final class ServerCommand implements Callable<Integer> {
         Journal.open();
         try (var _ = DirectoryLock.take(loaded.directory())) {
             closeToOthers(loaded);
+            if (!loaded.cluster().peers().isEmpty()) {
+                runWithPeers(loaded);
+                return 0;
+            }
             if (issuer != null && token != null) {
                 OwnCertificates.fetch(loaded, issuer, token);
             } else if ((isFirst || (isOfArchive && join == null)) && isNew(loaded)) {
@@ -144,6 +151,23 @@ final class ServerCommand implements Callable<Integer> {
         return 0;
     }
 
+    /// Creates, joins or resumes the cluster of `cluster.peers`, and runs until the process ends.
+    private void runWithPeers(NodeConfig loaded)
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
+        if (isFirst || join != null || standbyOf != null || user != null) {
+            throw new CommandFailure("with cluster.peers, server takes no option but --config");
+        }
+        try (var discovery = new Discovery(loaded, () -> isNew(loaded))) {
+            var joining = new PeerJoin(discovery, starter, loaded);
+            if (isNew(loaded) && !joining.prepare()) {
+                OwnCertificates.createAuthority(loaded, true);
+                create(OwnCertificates.use(loaded));
+            }
+            joining.finish(start(OwnCertificates.use(loaded)));
+            new CountDownLatch(1).await();
+        }
+    }
+
     private void run(NodeConfig config) throws CommandFailure, IOException, InterruptedException {
         // If `--init` stayed in a boot script, it would create a second cluster on the day that the
         // volume is not mounted.
@@ -152,12 +176,7 @@ final class ServerCommand implements Callable<Integer> {
                     config.directory() + " has its data already: --init is for the first start");
         }
         if (isFirst && isNew(config)) {
-            NewCluster.requireNotExposed(config);
-            FollowFile.write(config.directory(), null);
-            var self = MemberAddresses.newMember(config);
-            starter.writeBootstrap(
-                    config.directory(),
-                    new BootstrapOptions(MemberAddresses.newNumber(), self.id(), List.of(self)));
+            create(config);
         }
         if (standbyOf != null && isNew(config)) {
             NewCluster.requireNotExposed(config);
@@ -169,6 +188,16 @@ final class ServerCommand implements Callable<Integer> {
                     .warn("--standby-of counts at the first start only: see mainstay site follow");
         }
         start(config);
+    }
+
+    /// Writes the files of a new cluster's only member.
+    private void create(NodeConfig config) throws CommandFailure, IOException {
+        NewCluster.requireNotExposed(config);
+        FollowFile.write(config.directory(), null);
+        var self = MemberAddresses.newMember(config);
+        starter.writeBootstrap(
+                config.directory(),
+                new BootstrapOptions(MemberAddresses.newNumber(), self.id(), List.of(self)));
     }
 
     /// Starts the node, and only then adds it: the others count on a member's log from the moment

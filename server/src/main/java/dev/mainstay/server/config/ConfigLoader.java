@@ -110,6 +110,7 @@ public final class ConfigLoader {
                 new NodeConfig.Http(small("listen.http_connections")),
                 security(folder),
                 archive(folder),
+                cluster(folder),
                 has("node.group") ? HexFormat.fromHexDigitsToLong(text("node.group")) : 0);
     }
 
@@ -213,8 +214,18 @@ public final class ConfigLoader {
                 file(folder, "security.hba_file"),
                 text("security.tls.http").equals("true"),
                 text("security.insecure").equals("true"),
+                text("security.tls.sql_optional").equals("true"),
                 text("security.tls.required").equals("true"),
                 !text("security.tls.required").equals("false"));
+    }
+
+    private PeerSettings cluster(Path folder) throws BadConfig {
+        int port = small("cluster.discovery_port");
+        return new PeerSettings(
+                PeerSettings.parse(has("cluster.peers") ? text("cluster.peers") : "", port),
+                port,
+                file(folder, "cluster.secret_file"),
+                text("cluster.create").equals("true"));
     }
 
     private ArchiveAccess archive(Path folder) throws BadConfig {

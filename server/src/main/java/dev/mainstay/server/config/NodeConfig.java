@@ -29,6 +29,7 @@ public record NodeConfig(
         Http http,
         Security security,
         ArchiveAccess archive,
+        PeerSettings cluster,
         long group) {
 
     /// Returns whether any other machine could read and write all keys, without
@@ -55,11 +56,12 @@ public record NodeConfig(
                         security.hbaFile,
                         security.isHttpEncrypted,
                         security.isInsecure,
+                        security.isSqlTlsOptional,
                         security.isTlsRequired,
                         security.areMembersEncrypted);
         return new NodeConfig(
                 name, directory, file, listen, advertise, raft, retention, limits, storage, http,
-                own, archive, group);
+                own, archive, cluster, group);
     }
 
     /// Returns the values that SHOW has for PostgreSQL's settings of the same meaning.
@@ -134,6 +136,7 @@ public record NodeConfig(
     /// @param hbaFile a `pg_hba.conf`, or null
     /// @param isHttpEncrypted whether the HTTP port uses TLS only
     /// @param isInsecure whether the operator has accepted running without protection
+    /// @param isSqlTlsOptional whether SQL clients are exempt from `isTlsRequired`
     /// @param isTlsRequired whether other machines must use TLS
     /// @param areMembersEncrypted whether this node connects to other members by TLS
     public record Security(
@@ -145,6 +148,7 @@ public record NodeConfig(
             @Nullable Path hbaFile,
             boolean isHttpEncrypted,
             boolean isInsecure,
+            boolean isSqlTlsOptional,
             boolean isTlsRequired,
             boolean areMembersEncrypted) {
 
@@ -161,6 +165,7 @@ public record NodeConfig(
                     null,
                     null,
                     null,
+                    false,
                     false,
                     false,
                     isTlsRequired,

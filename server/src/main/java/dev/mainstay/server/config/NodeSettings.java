@@ -44,11 +44,19 @@ public final class NodeSettings {
         var all = new ArrayList<NodeSetting>();
         all.addAll(node());
         all.addAll(addresses());
+        all.addAll(PeerSettings.settings());
         all.addAll(availability());
         all.addAll(disk());
         all.addAll(memory());
         all.addAll(limits());
         all.addAll(security());
+        all.add(
+                of(
+                        "security.tls.sql_optional",
+                        new SettingType.Text("true|false", "true or false"),
+                        "false",
+                        "Lets SQL clients on other machines connect without TLS. They still need a"
+                                + " password."));
         all.addAll(ArchiveAccess.settings());
         return all;
     }

@@ -1,20 +1,15 @@
 package dev.mainstay.server.pgwire;
 
-import dev.mainstay.server.security.Audit;
 import dev.mainstay.server.security.LoginThrottle;
 import dev.mainstay.server.security.ScramExchange;
 import dev.mainstay.server.security.ScramExchange.BindingFailure;
 import dev.mainstay.server.security.ScramExchange.Malformed;
 import dev.mainstay.server.security.hba.HbaRule;
-import dev.mainstay.server.security.hba.HbaRule.Certificate;
 import dev.mainstay.server.security.hba.HbaRule.Client;
 import dev.mainstay.sql.access.ScramSecret;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -57,119 +52,41 @@ final class ClientAuthentication {
     /// @param rule null if no rule matches the client
     Role authenticate(Client client, @Nullable HbaRule rule, CatalogView catalog)
             throws IOException {
-        var from = client.address().getHostAddress();
-        try {
-            var role = verify(client, rule, catalog);
-            throttle.succeeded(API, client.user(), from, rule == null ? "" : rule.method());
-            out.begin('R').putInt(OK).finish();
-            return role;
-        } catch (SqlException e) {
-            var why = String.valueOf(e.getMessage());
-            if (e.state() != SqlState.INVALID_PASSWORD) {
-                Audit.refused(API, client.user(), from, why);
-                throw e;
-            }
-            try {
-                throttle.failed(API, client.user(), from, why);
-            } catch (InterruptedException _) {
-                throw new InterruptedIOException("the node stops");
-            }
-            throw e;
-        }
-    }
-
-    private Role verify(Client client, @Nullable HbaRule rule, CatalogView catalog)
-            throws IOException {
-        if (rule == null) {
-            throw refused("no pg_hba.conf entry for " + described(client));
-        }
-        var user = client.user();
-        if (rule.certificate() != Certificate.NONE && certificateName == null) {
-            throw refused("connection requires a valid client certificate");
-        }
-        var role = catalog.role(user);
-        switch (rule.method()) {
-            case "trust", "cert" -> {}
-            case "reject" ->
-                    throw refused("pg_hba.conf rejects connection for " + described(client));
-            case "password" -> require(checkCleartextPassword(role), rule, user);
-            default -> checkPassword(user, role, catalog, rule);
-        }
-        boolean isNamed =
-                rule.certificate() != Certificate.OWN_NAME || user.equals(certificateName);
-        require(isNamed, rule, user);
-        if (role == null) {
-            throw refused("role \"" + user + "\" does not exist");
-        }
-        if (!role.canLogin()) {
-            throw refused("role \"" + user + "\" is not permitted to log in");
-        }
+        var rules =
+                new LoginRules(
+                        certificateName,
+                        (matched, secret) ->
+                                matched.method().equals("password")
+                                        ? checkCleartextPassword(secret)
+                                        : checkScram(client.user(), secret, catalog));
+        var role = rules.admit(API, throttle, client, rule, catalog);
+        out.begin('R').putInt(OK).finish();
         return role;
     }
 
-    private static String described(Client client) {
-        return "host \"%s\", user \"%s\", database \"%s\", %s"
-                .formatted(
-                        client.address().getHostAddress(),
-                        client.user(),
-                        client.database(),
-                        client.isEncrypted() ? "SSL encryption" : "no encryption");
-    }
-
-    private static SqlException refused(String message) {
-        return new SqlException(SqlState.INVALID_AUTHORIZATION_SPECIFICATION, message);
-    }
-
-    private static void require(boolean isProven, HbaRule rule, String user) {
-        if (isProven) {
-            return;
-        }
-        throw switch (rule.method()) {
-            case "cert" -> refused("certificate authentication failed for user \"" + user + "\"");
-            case "trust" -> refused("\"trust\" authentication failed for user \"" + user + "\"");
-            default ->
-                    new SqlException(
-                            SqlState.INVALID_PASSWORD,
-                            "password authentication failed for user \"" + user + "\"");
-        };
-    }
-
-    private void checkPassword(String user, @Nullable Role role, CatalogView catalog, HbaRule rule)
+    private boolean checkScram(String user, @Nullable ScramSecret secret, CatalogView catalog)
             throws IOException {
         if (catalog.roles().stream().allMatch(any -> any.password() == null)) {
-            throw refused("no role has a password yet, so only this node itself may connect")
+            throw LoginRules.refused(
+                            "no role has a password yet, so only this node itself may connect")
                     .withHint("Connect from the node itself and run ALTER ROLE ... PASSWORD.");
         }
         try {
-            require(exchange(user, secret(role)), rule, user);
+            return exchange(user, secret);
         } catch (Malformed e) {
             throw MessageReader.violation(String.valueOf(e.getMessage()));
         } catch (BindingFailure e) {
-            throw refused(String.valueOf(e.getMessage()));
+            throw LoginRules.refused(String.valueOf(e.getMessage()));
         }
-    }
-
-    private static @Nullable ScramSecret secret(@Nullable Role role) {
-        if (role == null || role.password() == null) {
-            return null;
-        }
-        var until = role.validUntil();
-        boolean isExpired = until != null && until < now();
-        return isExpired ? null : ScramSecret.parse(role.password());
-    }
-
-    /// Returns the microseconds since 2000-01-01 UTC.
-    private static long now() {
-        return (System.currentTimeMillis() - 946_684_800_000L) * 1_000;
     }
 
     /// Asks for the password in clear text and checks it, for clients without SCRAM.
-    private boolean checkCleartextPassword(@Nullable Role role) throws IOException {
+    private boolean checkCleartextPassword(@Nullable ScramSecret secret) throws IOException {
         out.begin('R').putInt(PASSWORD).finish();
         out.flush();
         expectAnswer("password");
         var said = in.getText(ClientEncoding.UTF8);
-        var secret = secret(role);
+
         return secret != null && secret.matches(said);
     }
 

@@ -131,6 +131,13 @@ final class PgClient implements SessionClient {
     }
 
     @Override
+    public void logSlow(long micros, String step, String text) {
+        if (login != null) {
+            SlowStatementLog.write(login, micros, step, text);
+        }
+    }
+
+    @Override
     public void audit(AuditedChange change) {
         if (login != null) {
             Audit.change(

@@ -176,7 +176,7 @@ final class PgConnection implements Runnable {
         return parameters.containsKey("ha.read_mode") || parameters.containsKey("ha.route");
     }
 
-    private static boolean isMember(CatalogView catalog, String user, String of) {
+    static boolean isMember(CatalogView catalog, String user, String of) {
         var role = catalog.role(user);
         var other = catalog.role(of);
         return role != null && other != null && RoleMemberships.isMember(catalog, role, other);

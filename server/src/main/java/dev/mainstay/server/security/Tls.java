@@ -12,10 +12,12 @@ import java.security.MessageDigest;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.net.ssl.KeyManager;
@@ -190,6 +192,14 @@ public final class Tls {
         } catch (IOException | GeneralSecurityException e) {
             LOG.warn("goes on with the certificates it had: {}", e.getMessage());
         }
+    }
+
+    /// Returns when the first certificate of this node's chain expires.
+    public Instant expiry() {
+        return Arrays.stream(Objects.requireNonNull(keys.getCertificateChain("node")))
+                .map(certificate -> certificate.getNotAfter().toInstant())
+                .min(Instant::compareTo)
+                .orElseThrow();
     }
 
     /// Returns the context, which stays the same object across reloads.

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A client that discards all results, for the statements that the node runs by itself.
-final class DiscardingClient implements SessionClient {
+public class DiscardingClient implements SessionClient {
 
     @Override
     public void columns(List<ResultColumn> columns, short[] formats) {}

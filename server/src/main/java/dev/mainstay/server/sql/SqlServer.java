@@ -12,6 +12,7 @@ import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.HistoryLimits;
 import dev.mainstay.server.pgwire.CancelForwarder;
+import dev.mainstay.server.pgwire.PasswordLogin;
 import dev.mainstay.server.pgwire.PgPort;
 import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.security.hba.HbaFile;
@@ -22,6 +23,7 @@ import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.server.subscription.JdbcPublishers;
 import dev.mainstay.server.subscription.SubscriptionLauncher;
+import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.server.transport.Halt;
 import dev.mainstay.server.trust.ConfiguredTls;
 import dev.mainstay.sql.AutoAnalyze;
@@ -265,7 +267,7 @@ public final class SqlServer implements AutoCloseable {
                 others,
                 PgPort.AuthConfig.of(
                         authenticators.tls(),
-                        config.security().isTlsRequired(),
+                        config.security().isTlsRequired() && !config.security().isSqlTlsOptional(),
                         rules,
                         authenticators.throttle()));
     }
@@ -285,8 +287,17 @@ public final class SqlServer implements AutoCloseable {
         }
     }
 
-    public Map<String, Integer> subscriptionGauges() {
-        return subscriptions.gauges();
+    public void registerMetrics(Metrics metrics) {
+        metrics.add("subscriptions", subscriptions::gauges);
+        new SqlMetrics(metrics, sessions, transactions, gateway).register();
+    }
+
+    public Sessions sessions() {
+        return sessions;
+    }
+
+    public PasswordLogin passwordLogin() {
+        return new PasswordLogin(port);
     }
 
     /// See [SqlWarmup#run].

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Maps the node's internal metric names to names that follow Prometheus' conventions.
 ///
-/// A renamed metric is exported under both names for one release.
+/// A renamed metric is exported under both names.
 final class MetricNames {
 
     /// Matches the metrics that Ratis keeps for each member.

@@ -5,7 +5,10 @@ import io.grpc.ServerInterceptor;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.grpc.MetricCollectingServerInterceptor;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -24,7 +27,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /// The node's metrics, in Prometheus' text form.
 ///
@@ -42,9 +48,15 @@ public final class Metrics implements Gauges {
                     .map(micros -> Duration.ofNanos(micros * 1_000L))
                     .toArray(Duration[]::new);
 
+    /// Matches the header of a source's figure that counts timed events. Prometheus reserves the
+    /// suffix `_count` for summaries, and Micrometer has no summary that is read from elsewhere.
+    private static final Pattern TIMER_COUNT =
+            Pattern.compile("# HELP (mainstay_\\w+)_count (.*)\n# TYPE \\1_count gauge");
+
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final List<Source> sources = new CopyOnWriteArrayList<>();
+    private final List<Runnable> refreshes = new CopyOnWriteArrayList<>();
     private final Map<String, Number> figures = new HashMap<>();
     private final Map<String, List<Meter>> meters = new HashMap<>();
 
@@ -105,6 +117,46 @@ public final class Metrics implements Gauges {
         }
     }
 
+    /// Registers a gauge that is read at each scrape.
+    ///
+    /// @param name without the prefix `mainstay_`
+    /// @param labels names and values by turns
+    public void gauge(String name, String help, Supplier<Number> value, String... labels) {
+        Gauge.builder(PREFIX + name, value).description(help).tags(labels).register(registry);
+    }
+
+    /// Registers a gauge with one label, whose values come and go.
+    public void gauges(String name, String help, String label, Supplier<Map<String, Long>> values) {
+        var family = MultiGauge.builder(PREFIX + name).description(help).register(registry);
+        refreshes.add(() -> {
+            var rows = new ArrayList<MultiGauge.Row<?>>();
+            values.get()
+                    .forEach((key, value) ->
+                            rows.add(MultiGauge.Row.of(Tags.of(label, key), value)));
+            family.register(rows, true);
+        });
+    }
+
+    /// Registers a counter, like [#gauge]. Its name gets the suffix `_total`.
+    public void counter(String name, String help, Supplier<Number> value, String... labels) {
+        FunctionCounter.builder(PREFIX + name, this, _ -> value.get().doubleValue())
+                .description(help)
+                .tags(labels)
+                .register(registry);
+    }
+
+    /// Registers a histogram whose name gets the suffix `_seconds`, and returns what takes its
+    /// durations in nanoseconds.
+    public LongConsumer histogram(String name, String help) {
+        var timer =
+                Timer.builder(PREFIX + name)
+                        .description(help)
+                        .serviceLevelObjectives(BUCKETS)
+                        .distributionStatisticBufferLength(1)
+                        .register(registry);
+        return nanos -> timer.record(nanos, TimeUnit.NANOSECONDS);
+    }
+
     /// Counts and times the calls to a gRPC server, by service, method and status.
     public ServerInterceptor calls() {
         return new MetricCollectingServerInterceptor(
@@ -124,6 +176,7 @@ public final class Metrics implements Gauges {
     /// Returns all metrics. A metric that its source has dropped is unregistered: the last value of
     /// a removed member would keep an alert firing, and hide a successor with the same name.
     public synchronized String scrape() {
+        refreshes.forEach(Runnable::run);
         var current = new HashMap<String, Number>();
         for (var source : sources) {
             source.figures()
@@ -137,17 +190,22 @@ public final class Metrics implements Gauges {
         }
         figures.putAll(current);
         current.keySet().forEach(figure -> meters.computeIfAbsent(figure, this::register));
-        return registry.scrape();
+        return TIMER_COUNT.matcher(registry.scrape()).replaceAll("# HELP $1 $2\n# TYPE $1 summary");
     }
 
     private List<Meter> register(String figure) {
         var export = MetricNames.of(figure);
         var name = export == null ? null : export.name();
         if (export == null || name == null) {
-            return List.of(gauge(figure, export == null ? "" : export.help()));
+            return List.of(
+                    gaugeOf(
+                            figure,
+                            export == null
+                                    ? "Internal: for diagnosing Mainstay itself."
+                                    : export.help()));
         }
         var shown = PREFIX + name;
-        var old = gauge(figure, "Goes with the next release: see " + shown.replace('.', '_'));
+        var old = gaugeOf(figure, "Deprecated: see " + shown.replace('.', '_'));
         var tags = new ArrayList<Tag>();
         export.labels().forEach((key, label) -> tags.add(Tag.of(key, label)));
         Meter meter =
@@ -169,7 +227,7 @@ public final class Metrics implements Gauges {
         return List.of(old, meter);
     }
 
-    private Gauge gauge(String figure, String help) {
+    private Gauge gaugeOf(String figure, String help) {
         return Gauge.builder(PREFIX + figure, figures, all -> number(all, figure))
                 .description(help)
                 .register(registry);

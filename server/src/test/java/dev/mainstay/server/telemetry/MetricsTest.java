@@ -49,7 +49,15 @@ class MetricsTest {
                 .contains("mainstay_elections_won_total 3.0")
                 .contains("mainstay_member_silent_seconds{member=\"n1\"} 2.0")
                 .contains("mainstay_log_elections_won 3.0")
-                .contains("# HELP mainstay_log_elections_won Goes with the next release: see");
+                .contains("# HELP mainstay_log_elections_won Deprecated: see");
+    }
+
+    @Test
+    void theCountOfATimer_keepsItsName_asPartOfASummary() {
+        metrics.add("log", () -> Map.of("append.count", 3));
+
+        assertThat(metrics.scrape())
+                .contains("# TYPE mainstay_log_append summary\nmainstay_log_append_count 3.0");
     }
 
     @Test

@@ -32,6 +32,7 @@ final class ClusterRelations {
                         new ColumnSpec("is_reachable", Oids.BOOL)));
         all.add(subscriptions());
         all.addAll(intake());
+        all.addAll(load());
         all.add(
                 relation(
                         20,
@@ -94,6 +95,30 @@ final class ClusterRelations {
                         new ColumnSpec("failures_survived", Oids.INT4),
                         text("leader"),
                         text("detail")));
+    }
+
+    private static List<Relation> load() {
+        return List.of(
+                relation(
+                        31,
+                        "load_history",
+                        text("member"),
+                        timestamp("at"),
+                        new ColumnSpec("transactions_per_second", Oids.FLOAT8),
+                        new ColumnSpec("errors_per_second", Oids.FLOAT8),
+                        new ColumnSpec("commit_ms", Oids.FLOAT8),
+                        new ColumnSpec("disk_free_bytes", Oids.INT8)),
+                relation(
+                        32,
+                        "progress",
+                        text("member"),
+                        new ColumnSpec("pid", Oids.INT4),
+                        text("datname"),
+                        text("command"),
+                        text("phase"),
+                        new ColumnSpec("tuples_done", Oids.INT8),
+                        new ColumnSpec("tuples_total", Oids.INT8),
+                        text("query")));
     }
 
     private static Relation subscriptions() {

@@ -318,7 +318,7 @@ final class PortalRunner {
 
     /// Adds a finished portal to `pg_stat_statements`.
     private void recordStatistics(Portal portal) {
-        if (context.node.catalog().tracksStatements()) {
+        if (context.node.catalog().tracksStatements() && !client.isConsole()) {
             var kind = context.engine().fingerprint(portal.compiled.source());
             var statements = context.node.statements;
             statements.add(

@@ -5,11 +5,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Builds `pg_stat_progress_create_index` and `pg_stat_progress_copy` from this node's sessions.
-/// The store has no blocks, so the columns `blocks_*` count rows as `tuples_*` do.
+/// Builds `ha.progress`, and `pg_stat_progress_create_index` and `pg_stat_progress_copy` from this
+/// node's sessions. The store has no blocks, so the columns `blocks_*` count rows as `tuples_*` do.
 final class ProgressViews {
+
+    /// The request by which another member asks for [#tasks].
+    static final String REQUEST = "ha.progress";
 
     private final SessionContext context;
 
@@ -28,8 +32,7 @@ final class ProgressViews {
             row.put("pid", session.processId());
             row.put("datid", Integer.toUnsignedLong(session.databaseOid()));
             row.put("datname", session.activity().database());
-            if (context.state.isMemberOf(SessionViews.READ_ALL_STATS)
-                    || context.state.isMemberOf(session.activity().role())) {
+            if (maySee(session.activity().role())) {
                 row.put("relid", Integer.toUnsignedLong(task.table()));
                 row.put("command", task.name());
                 row.putAll(isOfCopy ? ofCopy(session.progress()) : ofIndex(session, task));
@@ -37,6 +40,52 @@ final class ProgressViews {
             rows.add(row);
         }
         return rows;
+    }
+
+    /// Returns this node's rows of `ha.progress`.
+    static List<Map<String, @Nullable Object>> tasks(Sessions sessions) {
+        var rows = new ArrayList<Map<String, @Nullable Object>>();
+        for (var session : sessions.open()) {
+            var progress = session.progress();
+            var task = progress.task();
+            if (task == null) {
+                continue;
+            }
+            var row = new HashMap<String, @Nullable Object>();
+            var activity = session.activity();
+            row.put("pid", session.processId());
+            row.put("role", activity.role());
+            row.put("datname", activity.database());
+            row.put("command", task.name());
+            row.put("query", activity.query());
+            if (task.name().startsWith("COPY")) {
+                row.put("tuples_done", ofCopy(progress).get("tuples_processed"));
+            } else {
+                long done = progress.count(Progress.Counter.TUPLES_DONE);
+                row.put("phase", task.phase());
+                row.put("tuples_done", done);
+                row.put(
+                        "tuples_total",
+                        Math.max(done, progress.count(Progress.Counter.TUPLES_TOTAL)));
+            }
+            rows.add(row);
+        }
+        return rows;
+    }
+
+    /// Hides what the current user may not see in rows of `ha.progress`.
+    List<Map<String, @Nullable Object>> visible(List<Map<String, @Nullable Object>> rows) {
+        for (var row : rows) {
+            if (row.get("role") instanceof Integer role && !maySee(role)) {
+                row.keySet().retainAll(Set.of("member", "pid", "datname"));
+            }
+        }
+        return rows;
+    }
+
+    private boolean maySee(int role) {
+        return context.state.isMemberOf(SessionViews.READ_ALL_STATS)
+                || context.state.isMemberOf(role);
     }
 
     private static Map<String, Object> ofCopy(Progress progress) {

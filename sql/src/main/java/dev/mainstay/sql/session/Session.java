@@ -172,6 +172,7 @@ public final class Session implements AutoCloseable {
     public void query(String text) {
         try {
             context.interrupts.run(() -> run(text));
+            activity.logIfSlow("statement");
         } catch (SqlException e) {
             throw e.placedIn(text);
         }
@@ -204,6 +205,7 @@ public final class Session implements AutoCloseable {
     public void parse(String name, String text, List<Integer> types) {
         try {
             context.interrupts.runTimed(() -> prepare(name, text, types));
+            activity.logIfSlow("parse");
         } catch (SqlException e) {
             throw e.placedIn(text);
         }
@@ -252,6 +254,7 @@ public final class Session implements AutoCloseable {
         context.queryText = named.compiled.isEmpty() ? null : named.compiled.source().text();
         context.interrupts.runTimed(
                 () -> portals.bind(portal, named, statement, arguments, formats));
+        activity.logIfSlow("bind");
     }
 
     public StatementDescription describeStatement(String name) {
@@ -283,6 +286,7 @@ public final class Session implements AutoCloseable {
         activity.run(portal.compiled.source().text());
         context.lostCommits.report();
         context.interrupts.run(() -> portals.execute(portal, max));
+        activity.logIfSlow("execute");
     }
 
     /// Handles FunctionCall.
@@ -313,6 +317,7 @@ public final class Session implements AutoCloseable {
     public SqlException fail(SqlException error) {
         var explained = context.verifyError(context.interrupts.explain(error));
         context.counters.failed(explained);
+        context.statistics.countError(explained.state());
         portals.forgetAttempt();
         try {
             context.fail();
@@ -342,7 +347,7 @@ public final class Session implements AutoCloseable {
     public void idle() {
         context.isInImplicitBlock = false;
         context.isInMultiStatementQuery = false;
-        activity.idle();
+        activity.idle(replication == null && context.login.address() != null);
         NodeHeap.OF_PROCESS.done();
     }
 
@@ -442,7 +447,7 @@ public final class Session implements AutoCloseable {
     /// Drops the session's temporary objects. If that fails they stay, harmlessly, until they are
     /// dropped later.
     private void dropTemporary() {
-        boolean isFirst = !context.node.swept.contains(context.databaseOid);
+        boolean isFirst = !client.isConsole() && !context.node.swept.contains(context.databaseOid);
         if (context.catalog.temporaryNamespace() == 0 && !isFirst) {
             return;
         }

@@ -45,11 +45,28 @@ final class SessionActivity {
         }
     }
 
-    void idle() {
+    /// Reports the current message, which has succeeded, if it took `log_min_duration_statement`.
+    void logIfSlow(String step) {
+        long millis = context.settings.limits().slowStatementMillis();
+        var text = context.queryText;
+        if (millis >= 0 && text != null) {
+            long micros = Math.max(0, SessionClock.micros() - queryMicros);
+            if (micros >= millis * 1_000) {
+                context.client.logSlow(micros, step, text);
+            }
+        }
+    }
+
+    /// @param isStatement whether the work was a client's statement, and not a replication stream
+    ///   or the node's own work
+    void idle(boolean isStatement) {
         context.queryText = null;
         if (isRunning) {
             long now = SessionClock.micros();
             activeMicros.addAndGet(now - stateMicros);
+            if (isStatement) {
+                context.statistics.statements().add(Math.max(0, now - stateMicros) * 1_000);
+            }
             isRunning = false;
             stateMicros = now;
         }

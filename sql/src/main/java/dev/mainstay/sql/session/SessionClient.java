@@ -32,6 +32,17 @@ public interface SessionClient {
     /// Reports a completed change for the audit log.
     default void audit(AuditedChange change) {}
 
+    /// Reports a statement that took at least `log_min_duration_statement`.
+    ///
+    /// @param step PostgreSQL's word for the message: statement, parse, bind or execute
+    default void logSlow(long micros, String step, String text) {}
+
+    /// Returns whether the client is the console. Its sessions count in no statistics, and may
+    /// exceed the limit of sessions, so that an operator can look at a node that is full.
+    default boolean isConsole() {
+        return false;
+    }
+
     /// Sends EmptyQueryResponse.
     void completeEmpty();
 

@@ -33,6 +33,7 @@ final class SessionContext {
     final int processId;
     final Login login;
     final int databaseOid;
+    final NodeStatistics statistics;
     final DatabaseCounters counters;
 
     /// The oid of the role that logged in, which stays valid if the role is renamed.
@@ -107,7 +108,8 @@ final class SessionContext {
             int databaseOid,
             SessionClient client) {
         this.databaseOid = databaseOid;
-        counters = node.counters(databaseOid);
+        statistics = client.isConsole() ? new NodeStatistics() : node.statistics();
+        counters = statistics.of(databaseOid);
         this.node = node;
         this.processId = processId;
         this.login = login;
@@ -358,6 +360,7 @@ final class SessionContext {
 
     void commit() {
         boolean hasWritten = block.hasWritten();
+        long began = hasWritten ? System.nanoTime() : 0;
         var copies = hasWritten ? commitWait.requiredStandbys() : null;
         var asyncAuthor = hasWritten ? commitWait.asyncAuthor() : null;
         long made = portals.created();
@@ -390,6 +393,9 @@ final class SessionContext {
         listening.commit();
         if (copies != null) {
             commitWait.await(copies);
+        }
+        if (hasWritten) {
+            statistics.commits().add(System.nanoTime() - began);
         }
     }
 

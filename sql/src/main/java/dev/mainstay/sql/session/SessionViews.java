@@ -51,6 +51,9 @@ final class SessionViews implements ServerRows {
             case "pg_stat_activity" -> completed(activities(context.node));
             case "pg_stat_replication" -> completed(senders());
             case "ha.activity" -> completed(fromAllMembers("pg_stat_activity"));
+            case "ha.load_history" -> loadHistory();
+            case "ha.progress" ->
+                    new ProgressViews(context).visible(fromAllMembers(ProgressViews.REQUEST));
             case "ha.locks" -> fromAllMembers("pg_locks");
             case "ha.pg_stat_statements" -> visible(context.node.statements.rows());
             case "ha.stat_statements" -> visible(fromAllMembers("pg_stat_statements"));
@@ -90,6 +93,14 @@ final class SessionViews implements ServerRows {
         row.put("last_failed_time", counts.failedMicros());
         row.put(RESET, started());
         return row;
+    }
+
+    private List<Map<String, @Nullable Object>> loadHistory() {
+        var rows = fromAllMembers(LoadHistory.REQUEST);
+        if (!context.state.isMemberOf(READ_ALL_STATS)) {
+            rows.forEach(row -> row.remove("disk_free_bytes"));
+        }
+        return rows;
     }
 
     private long started() {
@@ -142,6 +153,8 @@ final class SessionViews implements ServerRows {
             case "pg_stat_activity" -> activities(sessions);
             case "pg_locks" -> new LockView(sessions, null).rows();
             case "pg_stat_statements" -> sessions.statements.shortRows();
+            case LoadHistory.REQUEST -> sessions.load().rows();
+            case ProgressViews.REQUEST -> ProgressViews.tasks(sessions);
             case SessionSlots.REQUEST -> SessionSlots.activeRows(sessions);
             default ->
                     SubscriptionSignals.isRequest(question)
@@ -174,7 +187,8 @@ final class SessionViews implements ServerRows {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         for (var session : sessions.open()) {
             var row = row(session.activity());
-            var type = session.replication() == null ? "client backend" : "walsender";
+            var client = session.context().client.isConsole() ? "console" : "client backend";
+            var type = session.replication() == null ? client : "walsender";
             row.put(
                     "backend_type",
                     sessions.subscriptions.containsKey(session.processId())

@@ -46,7 +46,8 @@ public final class Sessions implements Backends, AutoCloseable {
     private final Map<Integer, Session> open = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor timer;
     private final long startMicros = SessionClock.micros();
-    private final Map<Integer, DatabaseCounters> counters = new ConcurrentHashMap<>();
+    private final NodeStatistics statistics = new NodeStatistics();
+    private final LoadHistory load = new LoadHistory(statistics);
     final StatementTimes statements = new StatementTimes();
 
     /// The sessions of this node's subscription workers, by process id.
@@ -86,7 +87,7 @@ public final class Sessions implements Backends, AutoCloseable {
     /// Opens a session for an authenticated user. Fails with 53300 if there are too many sessions,
     /// and with 3D000 if the database does not exist.
     public Session open(Login login, SessionClient client) {
-        if (open.size() >= limit) {
+        if (open.size() >= limit && !client.isConsole()) {
             throw new SqlException(
                     SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already");
         }
@@ -103,7 +104,7 @@ public final class Sessions implements Backends, AutoCloseable {
                 var session =
                         new Session(new SessionContext(this, processId, login, role, oid, client));
                 open.put(processId, session);
-                counters(oid).sessions.increment();
+                session.context().counters.sessions.increment();
                 return session;
             }
         }
@@ -164,7 +165,20 @@ public final class Sessions implements Backends, AutoCloseable {
     }
 
     DatabaseCounters counters(int databaseOid) {
-        return counters.computeIfAbsent(databaseOid, _ -> new DatabaseCounters());
+        return statistics.of(databaseOid);
+    }
+
+    public NodeStatistics statistics() {
+        return statistics;
+    }
+
+    public LoadHistory load() {
+        return load;
+    }
+
+    /// Returns the most sessions that may be open.
+    public int limit() {
+        return limit;
     }
 
     NotificationBroadcast broadcast() {
@@ -202,7 +216,7 @@ public final class Sessions implements Backends, AutoCloseable {
     private void forgetDroppedDatabases() {
         var now = currentCatalog();
         IntPredicate exists = oid -> now.database(oid) != null;
-        counters.keySet().removeIf(oid -> !exists.test(oid));
+        statistics.retain(exists);
         swept.removeIf(oid -> !exists.test(oid));
         catalog.retain(exists);
         engine.retain(exists);

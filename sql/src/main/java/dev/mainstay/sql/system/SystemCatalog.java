@@ -115,6 +115,8 @@ public final class SystemCatalog implements SystemTables {
         }
         tables.put("ha.activity", served("ha.activity"));
         tables.put("ha.locks", served("ha.locks"));
+        tables.put("ha.load_history", served("ha.load_history"));
+        tables.put("ha.progress", served("ha.progress"));
         tables.put("ha.pg_stat_statements", served("ha.pg_stat_statements"));
         tables.put("ha.stat_statements", served("ha.stat_statements"));
     }

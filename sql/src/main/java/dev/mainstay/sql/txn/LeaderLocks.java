@@ -206,6 +206,10 @@ public final class LeaderLocks {
         return foreign.contains(id);
     }
 
+    public LockTable.Waits waits() {
+        return table.waits();
+    }
+
     /// See [LockTable#blockers].
     public List<Integer> blockers(int session) {
         return table.blockers(session);

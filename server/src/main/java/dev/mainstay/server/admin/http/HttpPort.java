@@ -1,6 +1,7 @@
 package dev.mainstay.server.admin.http;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
@@ -70,6 +71,11 @@ public final class HttpPort implements AutoCloseable {
     public static HttpPort open(NodeConfig config, Gateway gateway, Metrics metrics)
             throws IOException {
         return open(config, gateway, metrics, new Security(MonitorAccess.ANYBODY, null));
+    }
+
+    /// Passes the requests below a path to a handler that does its own access control.
+    public void serve(String path, HttpHandler handler) {
+        server.createContext(path, handler);
     }
 
     /// The port's access control and encryption.

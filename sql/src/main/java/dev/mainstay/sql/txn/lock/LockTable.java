@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -41,6 +42,11 @@ public final class LockTable {
 
     private final SpilledOwners spilled;
     private final LockHistory history = new LockHistory();
+    private final LongAdder waits = new LongAdder();
+    private final LongAdder waitedNanos = new LongAdder();
+
+    /// The number and the total duration of the waits that have ended.
+    public record Waits(long count, long nanos) {}
 
     /// A transaction, or the advisory locks of a session.
     public static final class Owner {
@@ -139,7 +145,12 @@ public final class LockTable {
         history.add(queue.key, request.bit());
     }
 
+    public Waits waits() {
+        return new Waits(waits.sum(), waitedNanos.sum());
+    }
+
     private void await(Waiter waiter, long timeoutNanos) {
+        long began = System.nanoTime();
         var owner = waiter.owner;
         try {
             owner.waiting = waiter;
@@ -162,6 +173,8 @@ public final class LockTable {
             Thread.currentThread().interrupt();
             throw cancelled();
         } finally {
+            waits.increment();
+            waitedNanos.add(System.nanoTime() - began);
             if (!waiter.isGranted) {
                 leaveQueue(waiter);
             }

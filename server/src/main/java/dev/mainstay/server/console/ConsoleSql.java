@@ -1,0 +1,185 @@
+package dev.mainstay.server.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.mainstay.server.security.Audit;
+import dev.mainstay.server.sql.DiscardingClient;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.session.AuditedChange;
+import dev.mainstay.sql.session.BoundArguments;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.ResultColumn;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.PgType;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the console's statements, each in a short session of the user's role, and returns their
+/// rows as a JSON array. Thread-safe.
+final class ConsoleSql {
+
+    private static final int SESSIONS_MAX = 24;
+    private static final long STACK_BYTES = 1 << 20;
+
+    /// Overrides the settings of roles and databases. The session reads this node's own state, so
+    /// it needs no majority, and resolves no name to a user's function.
+    private static final Map<String, String> SETTINGS =
+            Map.of(
+                    "application_name",
+                    "mainstay console",
+                    "search_path",
+                    "pg_catalog",
+                    "ha.read_mode",
+                    "local",
+                    "ha.route",
+                    "local",
+                    "default_transaction_isolation",
+                    "read committed",
+                    "statement_timeout",
+                    "8s",
+                    "TimeZone",
+                    "UTC");
+
+    private final Sessions sessions;
+    private final Semaphore slots = new Semaphore(SESSIONS_MAX);
+
+    ConsoleSql(Sessions sessions) {
+        this.sessions = sessions;
+    }
+
+    /// Runs the query in the resource `reports/NAME.sql`.
+    String report(SignOns.User user, String name)
+            throws IOException, HttpRefusal, InterruptedException {
+        if (!name.matches("[a-z]+")) {
+            throw ConsoleFiles.notFound();
+        }
+        return run(
+                user,
+                new String(ConsoleFiles.resource("reports/" + name + ".sql"), UTF_8),
+                List.of());
+    }
+
+    /// Runs an action. The SQL functions check the privileges and write the audit log.
+    String act(SignOns.User user, String name, Map<String, String> fields)
+            throws HttpRefusal, InterruptedException {
+        return switch (name) {
+            case "switchover" ->
+                    run(
+                            user,
+                            "SELECT ha.switchover($1::text, true, 7) AS result",
+                            List.of(field(fields, "member")));
+            case "cancel", "terminate" ->
+                    run(
+                            user,
+                            "SELECT ha." + name + "($1::text, $2::int) AS result",
+                            List.of(field(fields, "member"), field(fields, "pid")));
+            default -> throw ConsoleFiles.notFound();
+        };
+    }
+
+    private static String field(Map<String, String> fields, String name) throws HttpRefusal {
+        var value = fields.get(name);
+        if (value == null) {
+            throw new HttpRefusal(400, "the field " + name + " is missing");
+        }
+        return value;
+    }
+
+    /// Runs a statement on a platform thread, as every session does.
+    private String run(SignOns.User user, String query, List<String> arguments)
+            throws HttpRefusal, InterruptedException {
+        if (!slots.tryAcquire(1, TimeUnit.SECONDS)) {
+            throw new HttpRefusal(503, "The console of this node is busy.");
+        }
+        try {
+            var task = new FutureTask<>(() -> execute(user, query, arguments));
+            Thread.ofPlatform().name("sql-console").stackSize(STACK_BYTES).daemon().start(task);
+            return task.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof SqlException failure
+                    ? failure
+                    : new IllegalStateException(e);
+        } finally {
+            slots.release();
+        }
+    }
+
+    private String execute(SignOns.User user, String query, List<String> arguments) {
+        var role = user.role();
+        var login =
+                new Login(
+                        role.name(),
+                        role.oid(),
+                        role.isSuperuser(),
+                        user.database(),
+                        user.from().getAddress().getHostAddress(),
+                        user.from().getPort(),
+                        null,
+                        0);
+        var client = new JsonClient(login);
+        try (var session = sessions.open(login, client)) {
+            session.begin(role, SETTINGS);
+            try {
+                session.parse(
+                        "",
+                        "SELECT coalesce(json_agg(r)::text, '[]') FROM (" + query + ") r",
+                        List.of());
+                session.bind("", "", new TextArguments(arguments), new short[0]);
+                session.execute("", 0);
+                session.sync();
+            } catch (SqlException e) {
+                throw session.fail(e);
+            } finally {
+                session.idle();
+            }
+        }
+        return client.json;
+    }
+
+    private record TextArguments(List<String> values) implements BoundArguments {
+        @Override
+        public int count() {
+            return values.size();
+        }
+
+        @Override
+        public @Nullable Object read(int index, PgType type, Formats formats) {
+            return type.codec().parse(values.get(index), -1, formats);
+        }
+    }
+
+    /// Keeps the one value that a statement returns.
+    private static final class JsonClient extends DiscardingClient {
+        private final Login login;
+        private String json = "[]";
+
+        JsonClient(Login login) {
+            this.login = login;
+        }
+
+        @Override
+        public void row(List<ResultColumn> columns, short[] formats, @Nullable Object[] values) {
+            json = String.valueOf(values[0]);
+        }
+
+        @Override
+        public void audit(AuditedChange change) {
+            Audit.change(
+                    login.user(),
+                    String.valueOf(login.address()),
+                    change.tag() + " " + Audit.quoted(change.detail()) + " in the console");
+        }
+
+        @Override
+        public boolean isConsole() {
+            return true;
+        }
+    }
+}

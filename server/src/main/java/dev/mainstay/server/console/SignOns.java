@@ -1,0 +1,109 @@
+package dev.mainstay.server.console;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.net.InetAddresses;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpsExchange;
+import dev.mainstay.server.pgwire.PasswordLogin;
+import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.session.Sessions;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+
+/// The users who have signed on to this node's console, by their tokens. Thread-safe.
+///
+/// Every request is checked against the current roles and login rules, so a token ends when its
+/// role is dropped, may no longer log in, or gets another password.
+final class SignOns {
+
+    private static final String BEARER = "Bearer ";
+    private static final List<String> PROXY_HEADERS =
+            List.of("Forwarded", "X-Forwarded-For", "X-Real-IP");
+
+    /// A user whose login has succeeded.
+    record User(Role role, String database, InetSocketAddress from, boolean hadPassword) {}
+
+    private final Cache<String, User> users =
+            CacheBuilder.newBuilder()
+                    .maximumSize(1_000)
+                    .expireAfterAccess(Duration.ofMinutes(30))
+                    .expireAfterWrite(Duration.ofHours(12))
+                    .build();
+    private final SecureRandom random = new SecureRandom();
+    private final Sessions sessions;
+    private final PasswordLogin login;
+    private final String ownHost;
+
+    SignOns(Sessions sessions, PasswordLogin login, String ownHost) {
+        this.sessions = sessions;
+        this.login = login;
+        this.ownHost = ownHost;
+    }
+
+    /// Checks a login. A password that is given must be right, even where none is needed.
+    User authenticate(HttpExchange exchange, Map<String, String> fields) throws IOException {
+        var password = fields.getOrDefault("password", "");
+        var database = fields.getOrDefault("database", "postgres");
+        var attempt =
+                attempt(exchange, fields.getOrDefault("user", ""), database, !password.isEmpty());
+        sessions.tryCatchUp();
+        var role = login.admit("console", attempt, password, sessions.currentCatalog());
+        return new User(role, database, exchange.getRemoteAddress(), !password.isEmpty());
+    }
+
+    /// Returns a new token for a user.
+    String remember(User user) {
+        var bytes = new byte[32];
+        random.nextBytes(bytes);
+        var token = HexFormat.of().formatHex(bytes);
+        users.put(token, user);
+        return token;
+    }
+
+    /// Returns the user whose token a request carries.
+    User require(HttpExchange exchange) throws IOException, HttpRefusal {
+        var user = users.getIfPresent(token(exchange));
+        if (user == null) {
+            throw new HttpRefusal(401, "You are not signed on to this node.");
+        }
+        var attempt = attempt(exchange, user.role.name(), user.database, user.hadPassword);
+        var role = login.recheck(attempt, user.role, user.hadPassword, sessions.currentCatalog());
+        return new User(role, user.database, exchange.getRemoteAddress(), user.hadPassword);
+    }
+
+    void forget(HttpExchange exchange) {
+        users.invalidate(token(exchange));
+    }
+
+    private static String token(HttpExchange exchange) {
+        var header = exchange.getRequestHeaders().getFirst("Authorization");
+        return header != null && header.startsWith(BEARER) ? header.substring(BEARER.length()) : "";
+    }
+
+    private PasswordLogin.Attempt attempt(
+            HttpExchange exchange, String user, String database, boolean hasPassword) {
+        return new PasswordLogin.Attempt(
+                user,
+                database,
+                exchange.getRemoteAddress().getAddress(),
+                exchange instanceof HttpsExchange,
+                !hasPassword && isDirect(exchange));
+    }
+
+    /// Returns whether the request has passed no proxy, and names this node. A foreign site can
+    /// point its own name at a trusted address (DNS rebinding), so any other name needs a password.
+    private boolean isDirect(HttpExchange exchange) {
+        var headers = exchange.getRequestHeaders();
+        var host = String.valueOf(headers.getFirst("Host")).replaceFirst(":[0-9]+$", "");
+        return PROXY_HEADERS.stream().noneMatch(headers::containsKey)
+                && (InetAddresses.isUriInetAddress(host)
+                        || host.equalsIgnoreCase("localhost")
+                        || host.equalsIgnoreCase(ownHost));
+    }
+}

@@ -1,0 +1,189 @@
+package dev.mainstay.server.discovery;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.net.HostAndPort;
+import dev.mainstay.server.config.BadConfig;
+import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.security.CertificateAuthority;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds out whether an empty node must join a cluster or create one. One thread uses it.
+///
+/// Only the first of the peers creates a cluster, and only when **every** other peer answers that
+/// it is empty and has the same list. A majority would not do: the silent peer may hold the only
+/// copy of the data.
+public final class Discovery implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
+    private static final int SECRET_CHARS_MIN = 16;
+    private static final int CONNECT_MILLIS = 2_000;
+    private static final Duration PAUSE = Duration.ofMillis(500);
+
+    /// Tells whether this node's data directory has never been used. Any thread.
+    public interface EmptyCheck {
+        boolean isEmpty() throws IOException;
+    }
+
+    /// A peer that has data.
+    public record Member(HostAndPort discoveryAddress, String grpcAddress) {}
+
+    /// What the other peers have answered.
+    ///
+    /// @param obstacles why this node may not create a cluster even if there are no members
+    record Survey(List<Member> members, List<String> obstacles) {}
+
+    private final NodeConfig config;
+    private final HostAndPort self;
+    private final byte[] secret;
+    private final DiscoveryPort port;
+
+    /// The reasons for waiting that were logged lately.
+    private final Cache<String, Boolean> logged =
+            CacheBuilder.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).build();
+
+    /// Checks the settings, and opens the discovery port.
+    public Discovery(NodeConfig config, EmptyCheck directory) throws BadConfig, IOException {
+        this.config = config;
+        self =
+                HostAndPort.fromParts(
+                        config.advertise().host().toLowerCase(Locale.ROOT),
+                        config.cluster().port());
+        if (!config.cluster().peers().contains(self)) {
+            throw new BadConfig(
+                    "cluster.peers is %s, and lacks this node, %s"
+                            .formatted(config.cluster().peers(), self));
+        }
+        secret = readSecret(config.cluster().secretFile());
+        port = new DiscoveryPort(config, secret, directory);
+    }
+
+    private static byte[] readSecret(@Nullable Path file) throws BadConfig, IOException {
+        if (file == null) {
+            throw new BadConfig("cluster.peers needs cluster.secret_file");
+        }
+        // Editors add byte order marks and line ends. Latin-1 keeps every other byte as it is.
+        var text = Files.readString(file, ISO_8859_1).replaceFirst("^\\xEF\\xBB\\xBF", "").strip();
+        if (text.length() < SECRET_CHARS_MIN) {
+            throw new BadConfig(
+                    "the secret in %s has fewer than %d characters"
+                            .formatted(file, SECRET_CHARS_MIN));
+        }
+        return text.getBytes(ISO_8859_1);
+    }
+
+    /// Waits until some peers have data, and returns them; or until this node must create the
+    /// cluster, and returns none.
+    public List<Member> await(boolean mayCreate) throws InterruptedException {
+        while (true) {
+            var survey = survey(mayCreate);
+            if (!survey.members.isEmpty() || survey.obstacles.isEmpty()) {
+                return survey.members;
+            }
+            pause(String.join("; ", survey.obstacles));
+        }
+    }
+
+    Survey survey(boolean mayCreate) {
+        var peers = config.cluster().peers();
+        var members = new ArrayList<Member>();
+        var obstacles = new ArrayList<String>();
+        for (var peer : peers.stream().filter(other -> !other.equals(self)).toList()) {
+            try {
+                var answer = ask(peer, "");
+                if (!answer.isEmpty()) {
+                    members.add(
+                            new Member(
+                                    peer,
+                                    HostAndPort.fromParts(answer.host(), answer.grpcPort())
+                                            .toString()));
+                } else if (!answer.peers().equals(peers.toString())) {
+                    obstacles.add(peer + " has other peers: " + answer.peers());
+                }
+            } catch (IOException e) {
+                obstacles.add(peer + ": " + reason(e));
+            }
+        }
+        if (obstacles.isEmpty() && !self.equals(peers.getFirst())) {
+            obstacles.add("no peer has data, and only " + peers.getFirst() + " creates a cluster");
+        } else if (obstacles.isEmpty() && !mayCreate) {
+            obstacles.add(
+                    "no peer has data, and this node may not create a cluster (cluster.create). Are"
+                            + " the volumes mounted?");
+        }
+        return new Survey(members, obstacles);
+    }
+
+    private static String reason(IOException failure) {
+        return switch (failure) {
+            case UnknownHostException _ -> "the name is not known yet";
+            case EOFException _ -> "it hung up, probably because it has another secret";
+            default -> String.valueOf(failure.getMessage());
+        };
+    }
+
+    /// Gets this node's certificate from a member, if the cluster has its own authority.
+    public void fetchCertificate(Member member) throws IOException {
+        var keys = CertificateAuthority.newKeys();
+        var answer =
+                ask(
+                        member.discoveryAddress,
+                        Base64.getEncoder().encodeToString(keys.getPublic().getEncoded()));
+        if (answer.hasAuthority()) {
+            if (answer.certificates().isEmpty()) {
+                throw new IOException(
+                        answer.name() + " has no keys of the certificate authority yet");
+            }
+            var _ =
+                    CertificateAuthority.adopt(
+                            config.directory(), answer.certificates(), keys.getPrivate());
+        }
+    }
+
+    private DiscoveryPort.Answer ask(HostAndPort peer, String publicKey) throws IOException {
+        try (var socket = new Socket()) {
+            socket.connect(new InetSocketAddress(peer.getHost(), peer.getPort()), CONNECT_MILLIS);
+            var connection = new SignedConnection(socket, secret, true);
+            connection.send(
+                    new DiscoveryPort.Request(config.name(), config.advertise().host(), publicKey));
+            var answer = connection.receive(DiscoveryPort.Answer.class);
+            // After addresses have changed, an outdated name may lead to another node.
+            if (!answer.host().equalsIgnoreCase(peer.getHost())) {
+                throw new IOException(answer.host() + " has answered in its place");
+            }
+            if (answer.name().equals(config.name())) {
+                throw new IOException("it has the same node.name as this node");
+            }
+            return answer;
+        }
+    }
+
+    /// Sleeps before the next attempt, and logs each reason once a minute.
+    public void pause(String reason) throws InterruptedException {
+        if (logged.asMap().putIfAbsent(reason, true) == null) {
+            LOG.warn("waits for its peers: {}", reason);
+        }
+        Thread.sleep(PAUSE);
+    }
+
+    @Override
+    public void close() throws IOException {
+        port.close();
+    }
+}

@@ -1,0 +1,66 @@
+package dev.mainstay.server.pgwire;
+
+import dev.mainstay.server.security.hba.HbaRule;
+import dev.mainstay.server.security.hba.HbaRules;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CatalogView.Role;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the SQL port's login rules to a client that sends its password by another protocol. Any
+/// thread; may block.
+public record PasswordLogin(PgPort port) {
+
+    /// Who asks, and from where.
+    ///
+    /// @param mayBeTrusted false if the client needs a password even where the rules say `trust`
+    public record Attempt(
+            String user,
+            String database,
+            InetAddress address,
+            boolean isEncrypted,
+            boolean mayBeTrusted) {}
+
+    /// Checks and audits a login, and returns its role. Throws PostgreSQL's refusal.
+    public Role admit(String api, Attempt attempt, String password, CatalogView catalog)
+            throws IOException {
+        var client = client(attempt, catalog);
+        return new LoginRules(null, (_, secret) -> secret != null && secret.matches(password))
+                .admit(api, port.throttle(), client, rule(attempt, client), catalog);
+    }
+
+    /// Throws unless an earlier login would still succeed, and returns its role as it is now.
+    ///
+    /// @param hadPassword whether that login has proven the password
+    public Role recheck(Attempt attempt, Role admitted, boolean hadPassword, CatalogView catalog)
+            throws IOException {
+        var client = client(attempt, catalog);
+        var role =
+                new LoginRules(null, (_, secret) -> secret != null && hadPassword)
+                        .verify(client, rule(attempt, client), catalog);
+        if (role.oid() != admitted.oid() || !Objects.equals(role.password(), admitted.password())) {
+            throw LoginRules.refused("role \"" + attempt.user + "\" has changed: sign on again");
+        }
+        return role;
+    }
+
+    private static HbaRule.Client client(Attempt attempt, CatalogView catalog) {
+        return new HbaRule.Client(
+                attempt.address,
+                attempt.isEncrypted,
+                attempt.user,
+                attempt.database,
+                group -> PgConnection.isMember(catalog, attempt.user, group));
+    }
+
+    private @Nullable HbaRule rule(Attempt attempt, HbaRule.Client client) {
+        var rule = port.rule(client);
+        boolean isTrust =
+                rule != null
+                        && rule.method().equals("trust")
+                        && rule.certificate() == HbaRule.Certificate.NONE;
+        return isTrust && !attempt.mayBeTrusted ? HbaRules.PASSWORD : rule;
+    }
+}

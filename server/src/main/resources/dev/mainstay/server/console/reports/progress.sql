@@ -1,0 +1,1 @@
+SELECT * FROM ha.progress WHERE pid IS NOT NULL ORDER BY pid

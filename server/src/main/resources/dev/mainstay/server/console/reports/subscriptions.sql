@@ -1,0 +1,1 @@
+SELECT * FROM ha.subscriptions ORDER BY database, name

@@ -1,0 +1,1 @@
+SELECT * FROM ha.recovery_window ORDER BY newest DESC

@@ -1,0 +1,108 @@
+// Signs on, shows the page that the address names, and keeps it current.
+//
+// A page is a list of sections. A section has a `title`, the names of its `reports`, and either
+// `render(...reports)`, which returns its content, or `draw(element, ...reports)`.
+
+import activity from './activity.js';
+import { call, context, hasToken, signOff, signOn } from './api.js';
+import backups from './backups.js';
+import { byId, el, note, update } from './dom.js';
+import failovers from './failovers.js';
+import { healthBanner, silenceBanner } from './health.js';
+import overview from './overview.js';
+
+const PAGES = new Map(Object.entries({ overview, failovers, activity, backups }));
+const REFRESH_MILLIS = 2000;
+
+/** Rises whenever the page changes, which ends the refreshing of the page before. */
+let generation = 0;
+
+async function keepCurrent(reports, show, showError) {
+  const own = generation;
+  for (let isFirst = true; own === generation; isFirst = false) {
+    const isWanted = () => own === generation && (isFirst || !(document.hidden || byId('paused').checked));
+    try {
+      const results = isWanted() && await Promise.all(reports.map((name) => call(name)));
+      if (results && isWanted()) show(...results);
+    } catch (error) {
+      if (own !== generation) return;
+      if (error.status === 401) showSignOn(error.message);
+      else showError(error);
+    }
+    await new Promise((resolve) => setTimeout(resolve, REFRESH_MILLIS));
+  }
+}
+
+function startSection({ title, reports, render, draw }) {
+  const loading = note('Loading …');
+  const body = el('div', {}, loading);
+  const problem = el('p', { class: 'error' });
+  const setProblem = (message) => {
+    loading.remove();
+    problem.textContent = message;
+    body.classList.toggle('stale', message !== '');
+  };
+  keepCurrent(reports, (...results) => {
+    setProblem('');
+    if (draw) draw(body, ...results);
+    else update(body, render(...results));
+  }, (error) => setProblem(error.message));
+  return el('section', { class: 'card', 'aria-label': title }, el('h2', {}, title), problem, body);
+}
+
+function setSignedOn(isSignedOn) {
+  generation++;
+  byId('sign-on').hidden = isSignedOn;
+  document.querySelectorAll('.signed-on').forEach((element) => { element.hidden = !isSignedOn; });
+}
+
+function showPage() {
+  setSignedOn(true);
+  const name = PAGES.has(location.hash.slice(1)) ? location.hash.slice(1) : 'overview';
+  document.querySelectorAll('nav a').forEach((link) => { link.ariaCurrent = link.hash === `#${name}` ? 'page' : null; });
+  keepCurrent(['health'],
+    ([health]) => update(byId('health'), healthBanner(health)),
+    (error) => update(byId('health'), silenceBanner(error)));
+  byId('page').replaceChildren(...PAGES.get(name)().map(startSection));
+}
+
+function showSignOn(message) {
+  setSignedOn(false);
+  context.user = null;
+  ['health', 'page', 'outcome'].forEach((id) => byId(id).replaceChildren());
+  document.querySelector('dialog').close();
+  byId('sign-on-error').textContent = message;
+  byId('sign-on').elements.user.focus();
+}
+
+async function enter() {
+  [context.user] = await call('privileges');
+  byId('user').textContent = context.user.name;
+  showPage();
+  // The links to the other consoles are needed when this node no longer answers.
+  call('members').then((members) => { context.members = members; }, () => {});
+}
+
+byId('sign-on').onsubmit = (event) => {
+  event.preventDefault();
+  const fields = Object.fromEntries(new FormData(event.target));
+  event.target.elements.password.value = '';
+  signOn(fields).then(enter).catch((error) => showSignOn(error.message));
+};
+byId('sign-off').onclick = () => {
+  generation++;
+  signOff().then(() => showSignOn(''));
+};
+window.onhashchange = () => context.user && showPage();
+
+try {
+  context.node = (await call('node')).name;
+  byId('node').textContent = context.node;
+  document.title = `Mainstay ${context.node}`;
+  if (hasToken()) await enter();
+  else showSignOn('');
+} catch (error) {
+  showSignOn(error.message);
+  // Where the node refuses plain text, no password may be sent to it.
+  document.querySelector('fieldset').disabled = !context.node;
+}

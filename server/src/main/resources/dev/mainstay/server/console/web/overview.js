@@ -1,0 +1,59 @@
+// The page Overview: who follows whom, and the load of the last minutes.
+
+import { switchoverButton } from './actions.js';
+import { context } from './api.js';
+import { badge, el, note } from './dom.js';
+import { bytes, duration } from './format.js';
+import { consoleLink } from './health.js';
+import { loadPlots } from './plots.js';
+
+const box = (tone, name, role, ...lines) =>
+  el('div', { class: `box ${tone}` }, el('strong', {}, name), ' ', badge(role, tone), lines);
+
+function memberBox(member, hasLeader) {
+  const { name, role, state } = member;
+  if (role === 'announced') return box('warn', member.raft_address, role, note('has not started yet'));
+  const tone = role === 'leader' ? 'lead' : role === 'down' ? 'bad' : state === 'streaming' && hasLeader ? 'good' : 'warn';
+  const status = role === 'leader' ? `term ${member.term}`
+    : role === 'down' ? 'does not answer'
+      : hasLeader ? `${state}, ${bytes(member.lag_bytes) || 'unknown'} behind` : 'has no leader';
+  return box(tone, name === context.node ? name : consoleLink(member), role, note(member.sql_address), el('p', {}, status),
+    role === 'follower' && hasLeader && context.user.is_superuser && switchoverButton(name));
+}
+
+/** Draws the members, standby clusters and subscribers as a tree, each below the node that it follows. */
+function topology(members, upstreams, senders, slots) {
+  context.members = members;
+  const isMember = (name) => members.some((member) => member.name === name);
+  const leader = members.find((member) => member.role.endsWith('leader'))?.name;
+  const nodes = [
+    ...members.map((member) => ({
+      name: member.name,
+      upstream: member.name === leader ? null : upstreams.find(({ name }) => name === member.name)?.upstream ?? leader,
+      box: memberBox(member, leader !== undefined),
+    })),
+    ...senders.filter(({ name }) => !isMember(name)).map(({ name, state, lag_seconds: lag }) => ({
+      upstream: context.node,
+      box: box('good', name, 'standby', el('p', {}, state, lag != null && `, ${duration(lag)} behind`)),
+    })),
+    ...slots.filter((slot) => slot.slot_type === 'logical').map((slot) => ({
+      upstream: slot.member ?? leader,
+      box: box(slot.wal_status === 'lost' ? 'bad' : slot.active ? 'good' : 'warn', slot.slot_name, 'subscriber',
+        note(slot.active ? 'connected' : 'not connected'),
+        el('p', {}, slot.wal_status === 'lost' ? 'its slot is lost' : `${bytes(slot.lag_bytes)} behind`)),
+    })),
+  ];
+  // Each node is drawn once, even if the reports disagree during a change of leader.
+  const undrawn = new Set(nodes);
+  const draw = (node) => {
+    if (!undrawn.delete(node)) return null;
+    const below = nodes.filter(({ upstream }) => node.name && upstream === node.name).map(draw).filter(Boolean);
+    return el('li', {}, node.box, below.length > 0 && el('ul', {}, below));
+  };
+  return el('ul', { class: 'tree' }, [...nodes.filter(({ upstream }) => !upstream), ...nodes].map(draw));
+}
+
+export default () => [
+  { title: 'Topology', reports: ['members', 'topology', 'senders', 'slots'], render: topology },
+  { title: 'The last ten minutes', reports: ['load'], draw: loadPlots() },
+];
