@@ -1,19 +1,20 @@
-# An image of what bin/package has made:
+# An image of what bin/package has made. docs/containers.md shows how to run it.
 #   bin/package && docker build -t mainstay -f server/src/package/Dockerfile target
-#   docker run -e FIRST=--init -v mainstay:/data -p 7400-7403:7400-7403 mainstay
-# Beyond it SQL asks for a password. Set the first one from inside, where none is needed:
-#   docker run --rm --network container:CONTAINER postgres:15 \
-#     psql -h 127.0.0.1 -p 7400 -U postgres -c "ALTER ROLE postgres PASSWORD '…'"
-# Nodes of one cluster get -e NAME=… and -e ADDRESS=…, by which the others reach them; all but the first
-#   -e FIRST="--join FIRST-ADDRESS:7401 --token TOKEN", with a token for each from
-#   docker exec CONTAINER mainstay token --config /tmp/node.conf
 FROM debian:stable-slim
+# psql runs the scripts of the first start, and pg_isready the usual health check. The chart needs curl.
+RUN groupadd --system --gid 999 mainstay \
+  && useradd --system --uid 999 --gid 999 --no-create-home mainstay \
+  && apt-get update \
+  && apt-get install --yes --no-install-recommends curl postgresql-client xz-utils zstd \
+  && rm -rf /var/lib/apt/lists/*
 ADD mainstay-*-linux-x64.tar.gz /opt/
 RUN mv /opt/mainstay-* /opt/mainstay \
   && ln -s /opt/mainstay/bin/mainstay /usr/bin/mainstay \
-  && useradd --system --user-group --no-create-home mainstay \
-  && install -d -o mainstay -g mainstay /data
-USER mainstay
-VOLUME /data
-EXPOSE 7400-7403
+  && install -d -o mainstay -g mainstay /data /docker-entrypoint-initdb.d \
+  && install -d -o mainstay -g mainstay -m 1777 /var/lib/postgresql /var/lib/postgresql/data
+# A node has no Unix socket.
+ENV PGHOST=127.0.0.1 LANG=C.UTF-8
+VOLUME /data /var/lib/postgresql
+EXPOSE 5432 7400-7404
+# It gives the volumes to the user mainstay, and runs the node as that user.
 ENTRYPOINT ["/opt/mainstay/bin/in-container"]

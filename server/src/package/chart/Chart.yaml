@@ -1,0 +1,7 @@
+apiVersion: v2
+name: mainstay
+description: A replicated database that speaks PostgreSQL's SQL and etcd's API
+type: application
+version: 0.1.0
+appVersion: 0.1.0
+kubeVersion: ">=1.27.0-0"

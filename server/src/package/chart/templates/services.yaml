@@ -1,0 +1,25 @@
+# Gives each pod its name. The nodes must find each other before any of them is ready.
+apiVersion: v1
+kind: Service
+{{ include "mainstay.metadata" (list . "-nodes") }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "mainstay.selector" . | nindent 4 }}
+  ports:
+    - {name: sql, port: 5432}
+    - {name: grpc, port: 7401}
+    - {name: https, port: 7403}
+{{- $reader := gt (int .Values.replicas) 1 | ternary "follower" "leader" }}
+{{- range $suffix, $role := dict "-write" "leader" "-read" $reader }}
+---
+apiVersion: v1
+kind: Service
+{{ include "mainstay.metadata" (list $ $suffix) }}
+spec:
+  selector:
+    {{- include "mainstay.selector" $ | nindent 4 }}
+    mainstay/role: {{ $role }}
+  ports:
+    - {name: sql, port: 5432}
+{{- end }}

@@ -1,0 +1,113 @@
+# Part of in-container: creates a cluster on the first peer. The work is done in a folder that is renamed
+# at the end, by a node that listens on loopback only. So nobody ever sees a half-initialized cluster, and
+# the next start begins again if a script fails.
+# shellcheck shell=bash disable=SC2154
+
+# Runs a command so that a signal ends the wait for it.
+interruptibly() {
+  "$@" &
+  wait $!
+}
+
+create_unless_found() {
+  interruptibly "$mainstay" discover "$config" "$archive" >/tmp/discovered
+  case $(</tmp/discovered):${MAINSTAY_RESTORE:-false} in
+    start:*) ;;
+    *:true) create restore ;;
+    restore:*) fail "no node has data, but the archive $archive has. Are the volumes mounted?" \
+      "Set MAINSTAY_RESTORE=true to restore the archive, or name an empty archive to begin anew" ;;
+    *)
+      [ ! -e "${MAINSTAY_MARKER:-}" ] || fail "no node has data, but $MAINSTAY_MARKER says that this cluster has existed." \
+        "Are the volumes mounted? To begin anew, delete that marker"
+      create initialize
+      ;;
+  esac
+}
+
+# Lets the function $1 fill a new data directory.
+create() {
+  local first=/tmp/first.conf
+  rm -rf "$data.new"
+  {
+    cat "$config"
+    printf '%s = null\n' cluster.peers security.hba_file
+    # Another port keeps a health check from passing too early.
+    settings node.directory "$data.new" listen.host 127.0.0.1 listen.sql_port 7405 advertise.sql_port "$PGPORT"
+  } >$first
+  PGPORT=7405 "$1" $first
+  # `mainstay discover` has found no member's data here.
+  rm -rf "$data"
+  mv "$data.new" "$data"
+  sync "$volume"
+}
+
+restore() {
+  [ -n "$archive" ] || fail "MAINSTAY_RESTORE needs the archive: postgres -c ha.archive=URL"
+  # shellcheck disable=SC2086 # options are separated by blanks
+  interruptibly "$mainstay" restore --archive "$archive" --config "$1" --tls ${MAINSTAY_RESTORE_OPTIONS:-}
+}
+
+initialize() {
+  [ -n "${POSTGRES_PASSWORD:-}" ] || [ "${POSTGRES_HOST_AUTH_METHOD:-}" = trust ] ||
+    fail "there is no data in $volume, and a new cluster needs POSTGRES_PASSWORD or POSTGRES_HOST_AUTH_METHOD=trust"
+  local option locale=en_US.UTF-8
+  for option in ${POSTGRES_INITDB_ARGS:-} ${POSTGRES_INITDB_WALDIR:+--waldir}; do
+    case $option in
+      --locale=* | --lc-collate=*) locale=$(tr -d "\"'" <<<"${option#*=}") ;;
+      --no-locale) locale=C ;;
+      *) say "warning: initdb's option $option has no effect" ;;
+    esac
+  done
+  say "creates a new, empty cluster, because no node has data"
+  "$mainstay" server --config "$1" --init --tls &
+  local node=$!
+  until PGTARGETSESSIONATTRS=read-write sql --username postgres --command '' 2>/dev/null; do
+    kill -0 $node 2>/dev/null || fail "the node did not start"
+    sleep 0.3
+  done
+  create_superuser_and_database "$locale"
+  interruptibly run_scripts
+  kill $node
+  wait $node
+  say "the cluster is initialized"
+}
+
+create_superuser_and_database() {
+  if [ "$POSTGRES_USER" != postgres ]; then
+    # No role can rename itself.
+    sql --quiet --username postgres --command 'CREATE ROLE mainstay_setup SUPERUSER LOGIN'
+    sql --quiet --username mainstay_setup --set "user=$POSTGRES_USER" <<<'ALTER ROLE postgres RENAME TO :"user"'
+    sql --quiet --command 'DROP ROLE mainstay_setup'
+  fi
+  [ -z "${POSTGRES_PASSWORD:-}" ] ||
+    sql --quiet <<<$'\\getenv password PGPASSWORD\nALTER ROLE CURRENT_USER PASSWORD :\'password\''
+  if [ "$POSTGRES_DB" != postgres ]; then
+    sql --quiet --set "name=$POSTGRES_DB" --set "locale=$1" <<<"CREATE DATABASE :\"name\" TEMPLATE template0 LOCALE :'locale'"
+  elif [ "$1" != C ]; then
+    say "warning: the database postgres sorts text by code points. Any other POSTGRES_DB gets the locale $1"
+  fi
+  # An application that knows one host name may reach any node.
+  [ ${#peers[@]} -eq 0 ] || sql --quiet --command 'ALTER SYSTEM SET ha.route = leader'
+}
+
+# Scripts that were written for PostgreSQL's image call this function by this name.
+docker_process_sql() { sql --dbname "$POSTGRES_DB" "$@"; }
+
+run_scripts() {
+  local script folder=/docker-entrypoint-initdb.d
+  [ ! -e $folder ] || [ -r $folder ] || fail "cannot read $folder"
+  set +u
+  for script in "$folder"/*; do
+    [ -e "$script" ] || continue
+    say "runs $script"
+    # shellcheck disable=SC1090
+    case $script in
+      *.sh) if [ -x "$script" ]; then "$script"; else . "$script"; fi ;;
+      *.sql) docker_process_sql --file "$script" ;;
+      *.sql.gz) gzip -dc "$script" | docker_process_sql ;;
+      *.sql.xz) xz -dc "$script" | docker_process_sql ;;
+      *.sql.zst) zstd -dc "$script" | docker_process_sql ;;
+      *) say "warning: $script is skipped, because its name ends in neither .sh nor .sql" ;;
+    esac
+  done
+}
