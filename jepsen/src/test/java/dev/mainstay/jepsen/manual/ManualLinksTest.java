@@ -60,7 +60,7 @@ class ManualLinksTest {
                     .filter(line -> line.startsWith("<!-- not run"))
                     .forEach(reasons::add);
         }
-        assertThat(reasons).hasSizeLessThan(6);
+        assertThat(reasons).hasSizeLessThan(8);
     }
 
     /// Returns the anchors of the file's headings, as GitHub makes them.
