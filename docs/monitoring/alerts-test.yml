@@ -49,3 +49,29 @@ tests:
       - expr: count by (job) (ALERTS{alertstate="firing", alertname="MainstayArchiveFailing"})
         eval_time: 8m
         exp_samples: [{labels: '{job="mainstay"}', value: 1}]
+  - name: SQL, a certificate and slots need attention
+    interval: 1m
+    input_series:
+      - {series: 'up{job="mainstay", instance="a"}', values: 1x30}
+      - {series: 'mainstay_has_leader{job="mainstay", instance="a"}', values: 1x30}
+      - {series: 'mainstay_sql_sessions{job="mainstay", instance="a", state="idle"}', values: 300x30}
+      - {series: 'mainstay_sql_sessions{job="mainstay", instance="a", state="active"}', values: 190x30}
+      - {series: 'mainstay_sql_sessions_limit{job="mainstay", instance="a"}', values: 500x30}
+      - {series: 'mainstay_sql_blocked_sessions{job="mainstay", instance="a"}', values: 3x30}
+      - {series: 'mainstay_sql_oldest_transaction_seconds{job="mainstay", instance="a"}', values: 3600+60x30}
+      - {series: 'mainstay_sql_errors_total{job="mainstay", instance="a", class="53"}', values: 0+1x30}
+      - {series: 'mainstay_sql_errors_total{job="mainstay", instance="a", class="23"}', values: 0+9x30}
+      - {series: 'mainstay_certificate_expiry_timestamp_seconds{job="mainstay", instance="a"}', values: 86400x30}
+      - {series: 'mainstay_slot_lag_bytes{job="mainstay", instance="a", slot="slow"}', values: 2000000000x30}
+      - {series: 'mainstay_slot_lost{job="mainstay", instance="a", slot="gone"}', values: 1x30}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="MainstaySessionsNearLimit"}', value: 1}
+          - {labels: '{alertname="MainstaySessionsBlocked"}', value: 1}
+          - {labels: '{alertname="MainstayLongTransaction"}', value: 1}
+          - {labels: '{alertname="MainstayServerErrors"}', value: 1}
+          - {labels: '{alertname="MainstayCertificateExpires"}', value: 1}
+          - {labels: '{alertname="MainstaySlotBehind"}', value: 1}
+          - {labels: '{alertname="MainstaySlotLost"}', value: 1}

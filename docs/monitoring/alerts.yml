@@ -87,3 +87,63 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} runs out of file handles"
           description: "Raise LimitNOFILE, or let clients share connections."
+      - alert: MainstaySessionsNearLimit
+        expr: sum without (state) (mainstay_sql_sessions) / mainstay_sql_sessions_limit > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} will soon refuse SQL connections"
+          description: "Use a pool, or find the client that leaks connections in ha.activity."
+      - alert: MainstaySessionsBlocked
+        expr: mainstay_sql_blocked_sessions > 0 and on (job) max by (job) (mainstay_sql_oldest_transaction_seconds) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Sessions on {{ $labels.instance }} keep waiting for locks"
+          description: "The console's page Activity shows who blocks whom."
+      - alert: MainstayLongTransaction
+        expr: mainstay_sql_oldest_transaction_seconds > 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A transaction on {{ $labels.instance }} has been open for {{ $value | humanizeDuration }}"
+          description: "It keeps its locks. See idle_in_transaction_session_timeout."
+      - alert: MainstayServerErrors
+        expr: increase(mainstay_sql_errors_total{class=~"53|58|XX"}[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Statements on {{ $labels.instance }} fail with SQLSTATE class {{ $labels.class }}"
+          description: "Class 53 is a lack of memory or disk space, 58 an I/O error, and XX an internal error."
+      - alert: MainstaySlowCommits
+        expr: histogram_quantile(0.99, rate(mainstay_sql_commit_duration_seconds_bucket[5m])) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Commits on {{ $labels.instance }} take up to {{ $value | humanizeDuration }}"
+          description: "ha.commit_latency on the leader shows which step is slow."
+      - alert: MainstayCertificateExpires
+        expr: mainstay_certificate_expiry_timestamp_seconds - time() < 30 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          description: "Replace the file. A certificate of the cluster's own authority is renewed by a restart."
+      - alert: MainstayBackupOld
+        expr: max by (job) (time() - mainstay_archive_last_backup_timestamp_seconds and mainstay_archive_enabled == 1) > 3 * 86400
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has no base backup of the last three days"
+          description: "A restore must replay all of the log since the last one. See ha.archive_backup_interval."
+      - alert: MainstaySlotBehind
+        expr: max by (job, slot) (mainstay_slot_lag_bytes) > 1e9
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The slot {{ $labels.slot }} is {{ $value | humanize }}B behind"
+          description: "Every node keeps these changes. Start the consumer, or drop the slot."
+      - alert: MainstaySlotLost
+        expr: max by (job, slot) (mainstay_slot_lost) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The slot {{ $labels.slot }} is lost"
+          description: "Its consumer needs a new slot and a new copy of the data."
