@@ -31,8 +31,9 @@ create() {
   {
     cat "$config"
     printf '%s = null\n' cluster.peers security.hba_file
-    # Another port keeps a health check from passing too early.
-    settings node.directory "$data.new" listen.host 127.0.0.1 listen.sql_port 7405 advertise.sql_port "$PGPORT"
+    # Other ports keep health checks from passing too early.
+    settings node.directory "$data.new" listen.host 127.0.0.1 listen.sql_port 7405 advertise.sql_port "$PGPORT" \
+      listen.http_port 7406 advertise.http_port 7403
   } >$first
   PGPORT=7405 "$1" $first
   # `mainstay discover` has found no member's data here.

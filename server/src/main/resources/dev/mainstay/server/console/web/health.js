@@ -45,7 +45,7 @@ export function healthBanner(health) {
   const steps = advice(health);
   return banner(tone, `${word}: ${summary(health)}`,
     el('p', {}, `${leader}Voters that answer: ${health.reachable} of ${health.members}. Writes need ${health.majority}.`),
-    health.status !== 'ok' && el('p', {}, health.detail),
+    health.status !== 'ok' && el('p', {}, `Details: ${health.detail}.`),
     steps.length > 0 && el('ul', { 'aria-label': 'What to do' }, steps.map((step) => el('li', {}, step))));
 }
 

@@ -58,6 +58,7 @@ function setSignedOn(isSignedOn) {
 
 function showPage() {
   setSignedOn(true);
+  byId('outcome').replaceChildren();
   const name = PAGES.has(location.hash.slice(1)) ? location.hash.slice(1) : 'overview';
   document.querySelectorAll('nav a').forEach((link) => { link.ariaCurrent = link.hash === `#${name}` ? 'page' : null; });
   keepCurrent(['health'],

@@ -28,6 +28,7 @@ function createPlot(holder, { format }, members) {
   return new uPlot({
     width: holder.clientWidth,
     height: HEIGHT,
+    padding: [10, 30, 0, 0],
     cursor: { drag: { x: false } },
     scales: { y: { range: (_, min, max) => [0, max * 1.15 || 1] } },
     axes: [
