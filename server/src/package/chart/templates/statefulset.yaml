@@ -12,7 +12,8 @@ spec:
   replicas: {{ .Values.replicas }}
   # No node is ready before a majority runs, so the pods must start together. Upgrades still go one by one.
   podManagementPolicy: Parallel
-  updateStrategy: {type: RollingUpdate}
+  # Without an explicit partition, a pod that is deleted during a stuck upgrade returns with its old spec.
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
   minReadySeconds: 10
   selector:
     matchLabels: {{- include "mainstay.selector" . | nindent 6 }}
