@@ -1,6 +1,7 @@
 # An image of what bin/package has made. docs/containers.md shows how to run it.
 #   bin/package && docker build -t mainstay -f server/src/package/Dockerfile target
-FROM debian:stable-slim
+# This Debian has PostgreSQL 15's clients. A newer pg_dump writes statements that version 15 lacks.
+FROM debian:12-slim
 # psql runs the scripts of the first start, and pg_isready the usual health check. The chart needs curl.
 RUN groupadd --system --gid 999 mainstay \
   && useradd --system --uid 999 --gid 999 --no-create-home mainstay \

@@ -19,7 +19,7 @@ initScripts: {}
 # Whether SQL clients must use TLS. The nodes always use it among themselves.
 requireTls: false
 
-# Parameters for ALTER SYSTEM: {log_min_duration_statement: 500ms}.
+# Parameters for ALTER SYSTEM: {log_min_duration_statement: 500ms}. With --set, escape dots: 'parameters.ha\.route=local'.
 parameters: {}
 
 # Further lines of node.conf.

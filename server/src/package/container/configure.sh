@@ -30,11 +30,11 @@ write_config() {
       # Only create.sh creates a cluster, so that none exists without its password and scripts.
       settings cluster.peers "${peers[*]}" cluster.secret_file /tmp/cluster.secret cluster.create false
     fi
-    if [ -n "${POSTGRES_HOST_AUTH_METHOD:-}" ]; then
-      [ "$POSTGRES_HOST_AUTH_METHOD" != trust ] || say "warning: anyone who reaches the SQL port gets in without a password"
-      printf 'host all all %s\n' '127.0.0.0/8 trust' '::1/128 trust' "all $POSTGRES_HOST_AUTH_METHOD" >/tmp/pg_hba.conf
-      settings security.hba_file /tmp/pg_hba.conf
-    fi
+    local method=${POSTGRES_HOST_AUTH_METHOD:-scram-sha-256}
+    [ "$method" != trust ] || say "warning: anyone who reaches the SQL port gets in without a password"
+    # A service mesh may forward other machines' connections from the rest of 127.0.0.0/8.
+    printf 'host all all %s\n' '127.0.0.1/32 trust' '::1/128 trust' "all $method" >/tmp/pg_hba.conf
+    settings security.hba_file "${hba_file:-/tmp/pg_hba.conf}"
     echo 'include file("/etc/mainstay/node.conf")'
     printf '%s\n' "${MAINSTAY_SETTINGS:-}"
     settings node.directory "$data" listen.sql_port "$PGPORT"
@@ -61,8 +61,15 @@ finish_start() {
       [[ $said =~ ERROR:\ \ (57|40|08)|database\ system\ is ]] || break
       sleep 2
     done
-    [ -z "$said" ] || say "warning: -c ${parameter%%=*} is not applied: $said"
+    [ -z "$said" ] || report_refusal "${parameter%%=*}" "${parameter#*=}" "$said"
   done
+}
+
+# Warns that the parameter $1 did not take the value $2, for the reason $3, unless it has that value anyway.
+report_refusal() {
+  local value
+  value=$(sql --no-align --tuples-only --command "SHOW $1" 2>/dev/null) || true
+  [ "$value" = "$2" ] || say "warning: -c $1 is not applied${value:+, and stays $value}: $3"
 }
 
 set_parameter() {

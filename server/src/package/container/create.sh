@@ -52,9 +52,12 @@ initialize() {
   [ -n "${POSTGRES_PASSWORD:-}" ] || [ "${POSTGRES_HOST_AUTH_METHOD:-}" = trust ] ||
     fail "there is no data in $volume, and a new cluster needs POSTGRES_PASSWORD or POSTGRES_HOST_AUTH_METHOD=trust"
   local option locale=en_US.UTF-8
-  for option in ${POSTGRES_INITDB_ARGS:-} ${POSTGRES_INITDB_WALDIR:+--waldir}; do
-    case $option in
-      --locale=* | --lc-collate=*) locale=$(tr -d "\"'" <<<"${option#*=}") ;;
+  # This removes quotes, and joins each option with its value.
+  for option in $(sed -E "s/[\"']//g; s/([^ ]) +([^ -])/\1=\2/g" <<<"${POSTGRES_INITDB_ARGS:-}") ${POSTGRES_INITDB_WALDIR:+--waldir}; do
+    case ${option,,} in
+      --locale=* | --lc-collate=*) locale=${option#*=} ;;
+      # These hold anyway.
+      -e*utf*8 | --encoding=utf*8 | -k | --data-checksums) ;;
       --no-locale) locale=C ;;
       *) say "warning: initdb's option $option has no effect" ;;
     esac
@@ -67,7 +70,10 @@ initialize() {
     sleep 0.3
   done
   create_superuser_and_database "$locale"
+  rm -f /tmp/scripts-done
   interruptibly run_scripts
+  [ -e /tmp/scripts-done ] || fail "a script has called exit, which ends all scripts unless its file is executable"
+  return_reserved_values
   kill $node
   wait $node
   say "the cluster is initialized"
@@ -91,12 +97,22 @@ create_superuser_and_database() {
   [ ${#peers[@]} -eq 0 ] || sql --quiet --command 'ALTER SYSTEM SET ha.route = leader'
 }
 
+# Stores the exact position of each sequence, which would skip its reserved values at the restart.
+return_reserved_values() {
+  local database
+  sql -At0 --command 'SELECT datname FROM pg_database WHERE datallowconn' | while IFS= read -r -d '' database; do
+    PGDATABASE=$database PGOPTIONS='-c default_transaction_read_only=off' psql -X --username "$POSTGRES_USER" --output /dev/null --command \
+      "SELECT setval(format('%I.%I', schemaname, sequencename), last_value) FROM pg_sequences WHERE last_value IS NOT NULL"
+  done
+}
+
 # Scripts that were written for PostgreSQL's image call this function by this name.
 docker_process_sql() { sql --dbname "$POSTGRES_DB" "$@"; }
 
 run_scripts() {
   local script folder=/docker-entrypoint-initdb.d
   [ ! -e $folder ] || [ -r $folder ] || fail "cannot read $folder"
+  export PGDATA=$volume PGUSER=${PGUSER:-$POSTGRES_USER}
   set +u
   for script in "$folder"/*; do
     [ -e "$script" ] || continue
@@ -111,4 +127,7 @@ run_scripts() {
       *) say "warning: $script is skipped, because its name ends in neither .sh nor .sql" ;;
     esac
   done
+  [ ! -e "$volume/postgresql.conf" ] || say "warning: $volume/postgresql.conf is not read: use ALTER SYSTEM"
+  [ ! -e "$volume/pg_hba.conf" ] || [ -n "$hba_file" ] || say "warning: $volume/pg_hba.conf is not read without -c hba_file"
+  touch /tmp/scripts-done
 }

@@ -2,8 +2,6 @@
 {{- $secret := .Values.existingSecret | default $name }}
 {{- $archive := .Values.archive }}
 {{- if and $archive.url $archive.claim }}{{ fail "set archive.url or archive.claim, not both" }}{{ end }}
-{{- if not (has .Values.antiAffinity (list "required" "preferred")) }}{{ fail "antiAffinity is required or preferred" }}{{ end }}
-{{- if lt (int .Values.replicas) 1 }}{{ fail "replicas is at least 1" }}{{ end }}
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "mainstay.metadata" (list . "") }}
@@ -133,7 +131,7 @@ spec:
             - {name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount}
       volumes:
         - {name: tmp, emptyDir: {}}
-        - {name: marker, configMap: {name: {{ $name }}-marker}}
+        - {name: marker, configMap: {name: {{ $name }}-marker, optional: true}}
         - {name: scripts, configMap: {name: {{ $name }}-scripts}}
         - name: account
           projected:
