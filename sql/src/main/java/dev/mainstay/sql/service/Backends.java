@@ -11,7 +11,7 @@ public interface Backends {
     ///
     /// @param state such as `idle in transaction`
     /// @param clientAddress null for an in-process session
-    /// @param waitsFor the `locktype` of the awaited lock, or null
+    /// @param waitsFor the `locktype` of the awaited lock, `SyncRep`, or null
     record Activity(
             int processId,
             int databaseOid,

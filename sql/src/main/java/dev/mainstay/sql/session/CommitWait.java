@@ -16,7 +16,13 @@ final class CommitWait {
 
     private static final long POLL_NANOS = 50_000_000;
 
+    /// PostgreSQL's `wait_event` for this wait.
+    static final String EVENT = "SyncRep";
+
     private final SessionContext context;
+
+    /// Volatile: read for `pg_stat_activity`.
+    volatile boolean isWaiting;
 
     /// The last value of `synchronous_standby_names`, and its parsed form.
     private String text = "";
@@ -75,6 +81,7 @@ final class CommitWait {
         long begin = System.nanoTime();
         long end = begin + TimeUnit.MILLISECONDS.toNanos(timeout);
         context.cancellation.begin();
+        isWaiting = true;
         try {
             @Nullable SyncStandbyRule wanted = first;
             while (wanted != null && !isDone(wanted)) {
@@ -87,6 +94,7 @@ final class CommitWait {
         } catch (SqlException e) {
             warn("canceling wait for synchronous replication due to user request");
         } finally {
+            isWaiting = false;
             context.cancellation.end();
             context.node.transactions().store().recordStandbyWait(System.nanoTime() - begin);
         }

@@ -102,6 +102,9 @@ final class ListenState implements NotificationChannels {
 
     /// Adds the notifications to the transaction's writes, just before it commits.
     void write() {
+        if (changes.isEmpty() && sent.isEmpty()) {
+            return;
+        }
         // A session also receives what the transaction of its LISTEN sends.
         var soon = new LinkedHashSet<>(channels);
         for (var change : changes) {

@@ -318,7 +318,7 @@ final class PortalRunner {
 
     /// Adds a finished portal to `pg_stat_statements`.
     private void recordStatistics(Portal portal) {
-        if (context.node.catalog().tracksStatements() && !client.isConsole()) {
+        if (context.node.catalog().tracksStatements() && client.isCounted()) {
             var kind = context.engine().fingerprint(portal.compiled.source());
             var statements = context.node.statements;
             statements.add(
@@ -355,7 +355,7 @@ final class PortalRunner {
                         || !client.rewind(retry.position)) {
                     throw e;
                 }
-                context.rollback();
+                context.discardAttempt();
                 retry.replay.run();
             }
         }

@@ -17,6 +17,7 @@ import dev.mainstay.sql.type.Formats;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One SQL session, with a method for each message of PostgreSQL's simple and extended query
@@ -128,12 +129,7 @@ public final class Session implements AutoCloseable {
         if (role.isSuperuser()) {
             return;
         }
-        int limit = role.connectionLimit();
-        if (limit >= 0
-                && context.node.open().stream()
-                                .filter(other -> other.context.loginRole == role.oid())
-                                .count()
-                        > limit) {
+        if (exceeds(role.connectionLimit(), other -> other.context.loginRole == role.oid())) {
             throw new SqlException(
                     SqlState.TOO_MANY_CONNECTIONS,
                     "too many connections for role \"" + role.name() + "\"");
@@ -145,12 +141,16 @@ public final class Session implements AutoCloseable {
                             "permission denied for database \"" + context.login.database() + "\"")
                     .withDetail("User does not have CONNECT privilege.");
         }
-        int most = database.connectionLimit();
-        if (most >= 0 && context.node.connectedTo(database.oid()).size() > most) {
+        if (exceeds(database.connectionLimit(), other -> other.databaseOid() == database.oid())) {
             throw new SqlException(
                     SqlState.TOO_MANY_CONNECTIONS,
                     "too many connections for database \"" + database.name() + "\"");
         }
+    }
+
+    private boolean exceeds(int limit, Predicate<Session> counts) {
+        return limit == 0
+                || (limit > 0 && !client.isConsole() && context.node.countClients(counts) > limit);
     }
 
     /// Returns the current settings for converting values to and from text.
@@ -309,7 +309,12 @@ public final class Session implements AutoCloseable {
 
     /// Commits the implicit transaction, at Sync or at the end of a simple Query.
     public void sync() {
+        boolean isWriting = !context.block.isOpen() && context.block.hasWritten();
+        long began = isWriting ? SessionClock.micros() : 0;
         context.interrupts.run(portals::sync);
+        if (isWriting) {
+            activity.logIfSlow("commit", began);
+        }
     }
 
     /// Handles an error: rolls back an implicit transaction, or marks the block as failed. Returns

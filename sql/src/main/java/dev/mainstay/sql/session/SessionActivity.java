@@ -47,10 +47,14 @@ final class SessionActivity {
 
     /// Reports the current message, which has succeeded, if it took `log_min_duration_statement`.
     void logIfSlow(String step) {
+        logIfSlow(step, queryMicros);
+    }
+
+    void logIfSlow(String step, long beganMicros) {
         long millis = context.settings.limits().slowStatementMillis();
         var text = context.queryText;
         if (millis >= 0 && text != null) {
-            long micros = Math.max(0, SessionClock.micros() - queryMicros);
+            long micros = Math.max(0, SessionClock.micros() - beganMicros);
             if (micros >= millis * 1_000) {
                 context.client.logSlow(micros, step, text);
             }
@@ -104,7 +108,7 @@ final class SessionActivity {
                 stateMicros,
                 state(block),
                 query,
-                context.waitsFor());
+                context.commitWait.isWaiting ? CommitWait.EVENT : context.waitsFor());
     }
 
     private String state(TransactionBlock.State block) {

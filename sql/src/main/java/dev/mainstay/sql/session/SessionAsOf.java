@@ -28,7 +28,7 @@ final class SessionAsOf {
     }
 
     void beginStatement() {
-        point = context.settings.get(AsOfSetting.NAME);
+        point = context.settings.getCached(AsOfSetting.NAME);
     }
 
     /// Lets the current statement see the present, for work that the session does by itself.

@@ -34,13 +34,18 @@ public interface SessionClient {
 
     /// Reports a statement that took at least `log_min_duration_statement`.
     ///
-    /// @param step PostgreSQL's word for the message: statement, parse, bind or execute
+    /// @param step the message: statement, parse, bind, execute, or commit for a Sync
     default void logSlow(long micros, String step, String text) {}
 
-    /// Returns whether the client is the console. Its sessions count in no statistics, and may
-    /// exceed the limit of sessions, so that an operator can look at a node that is full.
+    /// Returns whether the client is the console. Its sessions count toward no connection limit, so
+    /// that an operator can look at a node that is full.
     default boolean isConsole() {
         return false;
+    }
+
+    /// Returns whether the client's work counts in statistics and metrics.
+    default boolean isCounted() {
+        return !isConsole();
     }
 
     /// Sends EmptyQueryResponse.

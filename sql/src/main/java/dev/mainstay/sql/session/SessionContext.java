@@ -64,7 +64,7 @@ final class SessionContext {
     final EngineServices engineServices;
     final StatementCompiler compiler;
     final StatementDispatcher dispatcher;
-    private final CommitWait commitWait = new CommitWait(this);
+    final CommitWait commitWait = new CommitWait(this);
     final LostCommitReport lostCommits = new LostCommitReport(this);
     final SessionAsOf asOf = new SessionAsOf(this);
 
@@ -108,7 +108,7 @@ final class SessionContext {
             int databaseOid,
             SessionClient client) {
         this.databaseOid = databaseOid;
-        statistics = client.isConsole() ? new NodeStatistics() : node.statistics();
+        statistics = client.isCounted() ? node.statistics() : new NodeStatistics();
         counters = statistics.of(databaseOid);
         this.node = node;
         this.processId = processId;
@@ -403,6 +403,11 @@ final class SessionContext {
         if (block.state() != TransactionBlock.State.IDLE) {
             counters.rollbacks.increment();
         }
+        discardAttempt();
+    }
+
+    /// Rolls back without counting a transaction.
+    void discardAttempt() {
         try {
             portals.rollback();
         } finally {
@@ -420,7 +425,9 @@ final class SessionContext {
             return;
         }
         if (!block.isOpen()) {
-            rollback();
+            // This also counts a transaction that failed before its start, or in its commit.
+            counters.rollbacks.increment();
+            discardAttempt();
             return;
         }
         if (!block.hasSavepoints()) {

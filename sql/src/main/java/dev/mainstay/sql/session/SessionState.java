@@ -95,11 +95,11 @@ final class SessionState implements Backend, SessionSettings.Session {
     }
 
     private AssumedRole user() {
-        return users.getOrDefault(context.settings.get("session_authorization"), loggedIn);
+        return users.getOrDefault(context.settings.getCached("session_authorization"), loggedIn);
     }
 
     private AssumedRole chosen() {
-        var role = roles.get(context.settings.get("role"));
+        var role = roles.get(context.settings.getCached("role"));
         return role == null ? user() : role;
     }
 

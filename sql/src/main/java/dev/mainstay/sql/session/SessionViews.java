@@ -228,7 +228,8 @@ final class SessionViews implements ServerRows {
         row.put("query_start", moment(session.queryMicros()));
         row.put("state_change", session.stateMicros());
         row.put("state", session.state());
-        row.put("wait_event_type", session.waitsFor() == null ? null : "Lock");
+        var waitType = CommitWait.EVENT.equals(session.waitsFor()) ? "IPC" : "Lock";
+        row.put("wait_event_type", session.waitsFor() == null ? null : waitType);
         row.put("wait_event", session.waitsFor());
         row.put("query", session.query());
 

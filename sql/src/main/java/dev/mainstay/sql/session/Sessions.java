@@ -22,6 +22,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /// The sessions of one node, and the state that they share. Thread-safe.
 public final class Sessions implements Backends, AutoCloseable {
@@ -87,7 +88,7 @@ public final class Sessions implements Backends, AutoCloseable {
     /// Opens a session for an authenticated user. Fails with 53300 if there are too many sessions,
     /// and with 3D000 if the database does not exist.
     public Session open(Login login, SessionClient client) {
-        if (open.size() >= limit && !client.isConsole()) {
+        if (open.size() >= limit && !client.isConsole() && countClients(_ -> true) >= limit) {
             throw new SqlException(
                     SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already");
         }
@@ -120,6 +121,13 @@ public final class Sessions implements Backends, AutoCloseable {
                 open(new Login(superuser.name(), true, now.databases().getFirst().name()), client);
         settings.forEach(session.settings()::setDefault);
         return session;
+    }
+
+    /// Counts the open sessions that pass a test, without those of the console.
+    long countClients(Predicate<Session> test) {
+        return open.values().stream()
+                .filter(test.and(one -> !one.context().client.isConsole()))
+                .count();
     }
 
     private static int roleOf(String user, CatalogSnapshot catalog) {

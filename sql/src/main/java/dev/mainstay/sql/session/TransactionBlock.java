@@ -115,9 +115,9 @@ final class TransactionBlock {
 
     private Modes defaults() {
         return new Modes(
-                settings.get("default_transaction_isolation"),
-                isStandby() || settings.isOn("default_transaction_read_only"),
-                settings.isOn("default_transaction_deferrable"));
+                settings.getCached("default_transaction_isolation"),
+                isStandby() || settings.getCached("default_transaction_read_only").equals("on"),
+                settings.getCached("default_transaction_deferrable").equals("on"));
     }
 
     boolean isStandby() {
@@ -131,13 +131,13 @@ final class TransactionBlock {
     /// Begins an implicit transaction if there is none.
     void start(long nowMicros) {
         if (state == State.IDLE) {
+            settings.begin();
             isLocal = isStandby();
             modes = defaults();
             startMicros = nowMicros;
             isUsed = false;
             hasSnapshot = false;
             async.beginTransaction();
-            settings.begin();
             state = State.IMPLICIT;
         }
     }

@@ -71,6 +71,7 @@ public final class SessionSettings {
     private boolean reportsCommits;
     private @Nullable Formats formats;
     private @Nullable Limits limits;
+    private final Map<String, String> cached = new HashMap<>();
 
     public SessionSettings(Session session) {
         this.session = session;
@@ -93,9 +94,12 @@ public final class SessionSettings {
             return value;
         }
         value = session.computed(key);
-        if (value == null) {
-            value = defaults.get(key);
-        }
+        return value == null ? resetValue(key) : value;
+    }
+
+    /// Returns the value without the session's own SET, or null if no setting has this name.
+    private @Nullable String resetValue(String key) {
+        var value = defaults.get(key);
         if (value != null) {
             return value;
         }
@@ -118,6 +122,17 @@ public final class SessionSettings {
         var value = value(name);
         if (value == null) {
             throw SettingList.unknown(name);
+        }
+        return value;
+    }
+
+    /// Like [#get], but faster. It is only for settings that change by SET or ALTER SYSTEM, and not
+    /// with the state of the transaction or the node.
+    public String getCached(String name) {
+        var value = cached.get(name);
+        if (value == null) {
+            value = get(name);
+            cached.put(name, value);
         }
         return value;
     }
@@ -181,7 +196,7 @@ public final class SessionSettings {
 
     private void reset(Setting setting, boolean isLocal) {
         var key = SettingList.key(setting.name());
-        var value = defaults.getOrDefault(key, setting.initial());
+        var value = Objects.requireNonNull(resetValue(key));
         var kept = session.accept(setting, value, isLocal);
         if (kept != null) {
             put(key, kept, isLocal);
@@ -213,6 +228,7 @@ public final class SessionSettings {
     private void changed() {
         formats = null;
         limits = null;
+        cached.clear();
         changes++;
     }
 
@@ -234,7 +250,7 @@ public final class SessionSettings {
             if (setting == null) {
                 put(key, defaults.getOrDefault(key, ""), false);
             } else if (!isKeptByResetAll(key)) {
-                put(key, defaults.getOrDefault(key, setting.initial()), false);
+                put(key, Objects.requireNonNull(resetValue(key)), false);
             }
         }
     }

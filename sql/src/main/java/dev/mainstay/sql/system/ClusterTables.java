@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The relations about replication and the cluster: PostgreSQL's, and those of the schema `ha`.
@@ -34,7 +33,7 @@ final class ClusterTables {
         tables.put("ha.upgrade_status", ClusterTables::upgrade);
         tables.put("ha.apply_stats", ClusterTables::applied);
         tables.put("ha.topology", ClusterTables::topology);
-        tables.put("ha.health", ClusterTables::health);
+        tables.put("ha.health", HealthTable::read);
         tables.put("ha.commit_latency", ClusterTables::commits);
         tables.put("ha.events", ClusterTables::events);
         tables.put("ha.lost_commits", ClusterTables::lostCommits);
@@ -408,7 +407,7 @@ final class ClusterTables {
         return micros == 0 ? null : micros;
     }
 
-    private static @Nullable String leader(List<Node> nodes) {
+    static @Nullable String leader(List<Node> nodes) {
         return nodes.stream().filter(Node::isLeader).map(Node::name).findFirst().orElse(null);
     }
 
@@ -422,58 +421,5 @@ final class ClusterTables {
             }
             request.add(new SystemRowBuilder(3).text(node.name()).text(upstream).text(node.role()));
         }
-    }
-
-    private static void health(SystemScan request) {
-        var nodes = cluster(request).nodes().stream().filter(Node::votes).toList();
-        int reachable = (int) nodes.stream().filter(Node::isUp).count();
-        int majority = nodes.size() / 2 + 1;
-        int survived = Math.max(0, reachable - majority);
-        var leader = leader(nodes);
-        var silent =
-                nodes.stream()
-                        .filter(node -> !node.isUp())
-                        .map(Node::name)
-                        .collect(Collectors.joining(", "));
-        var down = silent.isEmpty() ? "" : "; does not answer: " + silent;
-        var archive = cluster(request).archive();
-        var problems = new ArrayList<>(archive == null ? List.of() : archive.problems());
-        problems.addAll(SubscriptionTables.problems(request));
-        String status;
-        String detail;
-        if (cluster(request).site() == Cluster.Site.FENCED) {
-            status = "fenced";
-            detail = "another site takes over: no writes, local reads only";
-        } else if (cluster(request).site() == Cluster.Site.STANDBY) {
-            var upstream = cluster(request).upstream();
-            boolean isStreaming = upstream != null && upstream.isStreaming();
-            status = isStreaming && reachable >= majority ? "standby" : "critical";
-            detail =
-                    (isStreaming ? "follows its primary" : "has lost touch with its primary")
-                            + (reachable < majority ? "; no majority for a promotion" : "");
-        } else if (reachable < majority || leader == null) {
-            status = "unavailable";
-            detail = "no leader that a majority follows: no writes, local reads only";
-        } else if (survived == 0) {
-            status = "critical";
-            detail = "no further failure is survived";
-        } else {
-            status = silent.isEmpty() && problems.isEmpty() ? "ok" : "degraded";
-            detail = "%d more may fail".formatted(survived);
-        }
-        request.add(
-                new SystemRowBuilder(7)
-                        .text(status)
-                        .int4(nodes.size())
-                        .int4(reachable)
-                        .int4(majority)
-                        .int4(survived)
-                        .text(leader)
-                        .text(
-                                detail
-                                        + down
-                                        + problems.stream()
-                                                .map("; "::concat)
-                                                .collect(Collectors.joining())));
     }
 }

@@ -267,12 +267,14 @@ final class PrivateRanges {
     }
 
     boolean hasSent() {
-        return ranges.stream().anyMatch(PrivateRange::isMarked);
+        return !ranges.isEmpty() && ranges.stream().anyMatch(PrivateRange::isMarked);
     }
 
     /// Ends the load. The leader deletes the ranges whose markers are still there.
     void end() {
-        ids.end(loadId);
+        if (loadId != 0) {
+            ids.end(loadId);
+        }
         closeViews();
     }
 
