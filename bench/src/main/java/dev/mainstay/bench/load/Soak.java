@@ -58,6 +58,7 @@ public final class Soak {
         all.add("ha.history_retention=" + options.text("retention"));
         all.add("ha.outcome_retention=" + options.text("retention"));
         all.add("log.kept_entries=" + options.text("kept-entries"));
+        all.add("memory.block_cache=64MiB");
         all.add("log.segment_bytes=1MiB");
         all.add("log.checkpoint_bytes=4MiB");
         all.addAll(List.of(options.settings()));

@@ -61,7 +61,7 @@ public final class ConfigLoader {
 
     private static ConfigLoader read(Config raw) throws BadConfig {
         try {
-            var loader = new ConfigLoader(raw.resolve());
+            var loader = new ConfigLoader(PeerSettings.joinList(raw.resolve()));
             loader.readAll();
             return loader;
         } catch (ConfigException.UnresolvedSubstitution e) {
@@ -172,9 +172,11 @@ public final class ConfigLoader {
 
     private NodeConfig.Storage storage() throws BadConfig {
         long heap = Runtime.getRuntime().maxMemory();
-        var memory = memory(MemoryPlan.totalFor(heap, MachineLimits.detect().memoryShare()), heap);
+        var machine = MachineLimits.detect();
+        var memory = memory(MemoryPlan.totalFor(heap, machine.memoryShare()), heap);
+        boolean isSized = has("memory.total") || has("memory.block_cache");
         return new NodeConfig.Storage(
-                memory.blockCacheBytes(),
+                Math.max(memory.blockCacheBytes(), isSized ? 0 : machine.leastBlockCache()),
                 memory.writeBufferBytes(),
                 number("disk.write_rate"),
                 small("disk.background_jobs"));

@@ -18,6 +18,11 @@ record MachineLimits(int processors, long memoryBytes) {
         return Math.max(MemoryPlan.TOTAL_MIN, memoryBytes / 4 * 3);
     }
 
+    /// Returns the block cache that even a node with a small heap gets, unless its memory is set.
+    long leastBlockCache() {
+        return memoryBytes / 64;
+    }
+
     String writeRate() {
         return Math.max(64, 32 * processors) + " MiB";
     }

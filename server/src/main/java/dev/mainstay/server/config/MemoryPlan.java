@@ -66,7 +66,7 @@ public record MemoryPlan(long heapBytes, long blockCacheBytes, long writeBufferB
 
     /// Returns the total of a node that runs with this heap and has no `memory.total`: the total
     /// that gives such a heap, and at most `machineShare`. So a node that was started with a small
-    /// heap is small in all its parts.
+    /// heap is small in its other parts too.
     static long totalFor(long heap, long machineShare) {
         long total = heap >= HEAP_MAX ? machineShare : TOTAL_MIN + (heap - HEAP_MIN) * HEAP_PART;
         return Math.clamp(total, TOTAL_MIN, machineShare);

@@ -248,7 +248,8 @@ public final class NodeSettings {
                         "memory.block_cache",
                         new SettingType.Bytes(MIB, TIB),
                         "what the other parts leave of memory.total, at least 64 MiB",
-                        "Memory for caching data that was read from disk."),
+                        "Memory for caching data that was read from disk. Without memory.total, the"
+                                + " default is at least a 64th of the machine."),
                 derived(
                         "memory.write_buffer",
                         new SettingType.Bytes(MIB, 64 * GIB),

@@ -1,7 +1,10 @@
 package dev.mainstay.server.config;
 
+import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import com.google.common.net.HostAndPort;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +21,18 @@ public record PeerSettings(
 
     public PeerSettings {
         peers = List.copyOf(peers);
+    }
+
+    /// Turns `cluster.peers = [a, b]` into the text `"a,b"`.
+    static Config joinList(Config config) {
+        var key = "cluster.peers";
+        return config.hasPath(key) && config.getAnyRef(key) instanceof List<?> peers
+                ? config.withValue(
+                        key,
+                        ConfigValueFactory.fromAnyRef(
+                                Joiner.on(',').skipNulls().join(peers),
+                                config.getValue(key).origin().description()))
+                : config;
     }
 
     /// Parses the value of `cluster.peers`, in which commas or blanks separate the peers.
