@@ -62,7 +62,9 @@ async function prepare() {
   admin = await connect(viewed);
   for (const statement of [
     'SET log_min_duration_statement = 0',
-    "CREATE ROLE operator SUPERUSER LOGIN PASSWORD 'operator-password'; CREATE ROLE clerk LOGIN PASSWORD 'clerk-password'",
+    "CREATE ROLE operator SUPERUSER LOGIN PASSWORD 'operator-password'; CREATE ROLE clerk LOGIN CONNECTION LIMIT 1 PASSWORD 'clerk-password'",
+    'CREATE TABLE notes (n int)',
+    { text: 'INSERT INTO notes VALUES ($1)', values: [1] },
     'SET log_min_duration_statement = 150',
     'SELECT pg_sleep(0.2)',
     'CREATE EXTENSION pg_stat_statements',
@@ -125,11 +127,11 @@ async function findsAndCancelsABlocker() {
   await page.getByRole('button', { name: 'Sign off' }).click();
   await signOn('clerk');
   await see('<insufficient privilege>');
-  assert.doesNotMatch(await page.innerText('body'), /pg_sleep|stock/);
+  assert.doesNotMatch(await page.innerText('body'), /pg_sleep|stock|too many/);
   await act(cancel);
   await see('must be a superuser to cancel superuser query');
   await admin.query('ALTER ROLE clerk NOLOGIN');
-  await see('role "clerk" is not permitted to log in');
+  await see(/role "clerk" is not permitted to log in|not signed on/);
 
   await signOn('operator');
   await see(HTML, tree);
@@ -146,6 +148,14 @@ async function findsAndCancelsABlocker() {
   await see(`${waiter.processID} on ${leader.name}`, region('Loads and index builds'));
   await act(`End session ${blocker.processID}`);
   assert.equal(await building, 'CREATE');
+}
+
+async function showsCommitsThatWaitForAStandby() {
+  await admin.query("ALTER SYSTEM SET synchronous_standby_names = 'absent'");
+  await see('Degraded: commits wait for a synchronous standby');
+  await see('waits for a synchronous standby', region('Sessions'));
+  await admin.query('ALTER SYSTEM RESET synchronous_standby_names');
+  await see('Healthy');
 }
 
 async function showsTheBackups() {
@@ -194,8 +204,8 @@ async function worksWithoutAMajority() {
     page.on('console', (line) => /Content Security Policy/.test(line.text()) && complaints.push(line.text()));
     page.on('request', (request) => request.url().startsWith(viewed.origin) || complaints.push(request.url()));
     page.on('response', (response) => [404, 500].includes(response.status()) && complaints.push(response.url()));
-    for (const step of [prepare, signsOnWithASqlRole, refusesOtherSites, findsAndCancelsABlocker, showsTheBackups,
-      switchesOverAndSeesTheLeaderDie, worksWithoutAMajority]) {
+    for (const step of [prepare, signsOnWithASqlRole, refusesOtherSites, findsAndCancelsABlocker, showsCommitsThatWaitForAStandby,
+      showsTheBackups, switchesOverAndSeesTheLeaderDie, worksWithoutAMajority]) {
       console.log(`${Math.round(process.uptime())} s: ${step.name}`);
       await step();
     }

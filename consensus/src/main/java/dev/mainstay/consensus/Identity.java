@@ -75,7 +75,7 @@ public final class Identity {
         var permission = directory.resolve(Bootstrap.FILE);
         if (isRemoved(directory)) {
             throw new CannotStartException(
-                    "%s. To bring the node back, empty %s and start it with --join"
+                    "%s. To bring the node back, empty %s and start it with --join or cluster.peers"
                             .formatted(Files.readString(directory.resolve(REMOVED)), directory));
         }
         if (!Files.exists(permission)) {

@@ -59,6 +59,7 @@ class ConsoleTest {
                     .containsPattern("change: TERMINATE SESSION .* in the console user=.operator.")
                     .containsPattern("change: ha.switchover .* in the console user=.operator.")
                     .containsPattern("duration: [0-9.]+ ms  statement: SELECT pg_sleep[(]0.2[)]")
+                    .contains("ms  commit: INSERT INTO notes VALUES ($1)")
                     .doesNotContain("operator-password");
         }
     }

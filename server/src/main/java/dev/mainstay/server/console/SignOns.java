@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
 import dev.mainstay.server.pgwire.PasswordLogin;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.Sessions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -73,8 +74,16 @@ final class SignOns {
             throw new HttpRefusal(401, "You are not signed on to this node.");
         }
         var attempt = attempt(exchange, user.role.name(), user.database, user.hadPassword);
-        var role = login.recheck(attempt, user.role, user.hadPassword, sessions.currentCatalog());
-        return new User(role, user.database, exchange.getRemoteAddress(), user.hadPassword);
+        try {
+            var role =
+                    login.recheck(attempt, user.role, user.hadPassword, sessions.currentCatalog());
+            return new User(role, user.database, exchange.getRemoteAddress(), user.hadPassword);
+        } catch (SqlException e) {
+            if (e.code().startsWith("28")) {
+                forget(exchange);
+            }
+            throw e;
+        }
     }
 
     void forget(HttpExchange exchange) {

@@ -1,5 +1,6 @@
 package dev.mainstay.server.pgwire;
 
+import com.google.common.base.CharMatcher;
 import dev.mainstay.server.security.Audit;
 import dev.mainstay.sql.session.Login;
 import java.util.Locale;
@@ -15,9 +16,12 @@ final class SlowStatementLog {
     /// Bounds the memory of the lines that wait in the journal's queue.
     private static final int CHARS_MAX = 4_000;
 
-    /// Begins a statement that may hold a password.
-    private static final Pattern SECRET =
-            Pattern.compile("(?i)\\b(create|alter)\\s+(role|user|group|subscription)\\b");
+    /// A text that matches both patterns may set a password, also by way of dynamic SQL.
+    private static final Pattern DDL = Pattern.compile("(?i)\\b(create|alter)\\b");
+
+    private static final Pattern SECRET = Pattern.compile("(?i)\\b(password|connection)\\b");
+
+    private static final CharMatcher QUOTE = CharMatcher.anyOf("'$");
 
     private static final Pattern CONTROLS = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]+");
 
@@ -36,11 +40,12 @@ final class SlowStatementLog {
     /// Returns a statement as one line, cut before any password.
     static String shown(String text) {
         int end = Math.min(text.length(), CHARS_MAX);
-        var secret = SECRET.matcher(text).region(0, end);
-        if (secret.find()) {
-            end = secret.end();
+        int quote = QUOTE.indexIn(text);
+        if (quote >= 0 && quote < end && DDL.matcher(text).find() && SECRET.matcher(text).find()) {
+            end = quote;
         }
-        return CONTROLS.matcher(text.substring(0, end)).replaceAll(" ")
+        // A line break must stay visible, because it ends a comment.
+        return CONTROLS.matcher(text.substring(0, end).replace("\n", "\\n")).replaceAll(" ")
                 + (end < text.length() ? " ..." : "");
     }
 }

@@ -80,7 +80,7 @@ record SqlMetrics(
         var locks = transactions.locks();
         metrics.gauge(
                 "sql_blocked_sessions",
-                "Sessions that wait for a lock.",
+                "Sessions that wait for a lock or a synchronous standby.",
                 () -> count(session -> session.waitsFor() != null));
         metrics.counter(
                 "sql_lock_waits",

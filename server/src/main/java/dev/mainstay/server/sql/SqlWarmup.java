@@ -43,8 +43,14 @@ final class SqlWarmup {
     }
 
     private static void run(Sessions sessions) {
-        try (var session =
-                sessions.openInternal(new DiscardingClient(), Map.of("ha.read_mode", "local"))) {
+        var client =
+                new DiscardingClient() {
+                    @Override
+                    public boolean isCounted() {
+                        return false;
+                    }
+                };
+        try (var session = sessions.openInternal(client, Map.of("ha.read_mode", "local"))) {
             for (var text : STATEMENTS) {
                 session.query(text);
                 session.sync();

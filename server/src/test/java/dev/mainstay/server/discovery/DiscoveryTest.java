@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +46,7 @@ class DiscoveryTest {
 
     private Discovery open(int node, String secret, List<Integer> peers, boolean isEmpty)
             throws BadConfig, IOException {
+        var addresses = peers.stream().map(port -> "127.0.0.1:" + port).toList();
         var settings =
                 Map.of(
                         "node.name",
@@ -54,9 +54,8 @@ class DiscoveryTest {
                         "node.directory",
                         "n" + node,
                         "cluster.peers",
-                        peers.stream()
-                                .map(port -> "127.0.0.1:" + port)
-                                .collect(Collectors.joining(", ")),
+                        // A list and a text mean the same.
+                        node == 0 ? addresses : String.join(", ", addresses),
                         "cluster.discovery_port",
                         ports.get(node).toString(),
                         "cluster.secret_file",

@@ -8,15 +8,23 @@ class SlowStatementLogTest {
 
     @Test
     void aStatement_takesOneLine() {
-        assertThat(SlowStatementLog.shown("select\r\n\t1")).isEqualTo("select 1");
+        assertThat(SlowStatementLog.shown("select -- c\n\t1")).isEqualTo("select -- c\\n 1");
     }
 
     @Test
     void aStatement_endsBeforeAnyPassword() {
-        assertThat(SlowStatementLog.shown("begin; Alter\nRole a password 'x'"))
-                .isEqualTo("begin; Alter Role ...");
-        assertThat(SlowStatementLog.shown("create subscription s connection 'password=x'"))
-                .isEqualTo("create subscription ...");
+        assertThat(
+                        new String[] {
+                            "Alter /* a */ Role a Password 'hidden'",
+                            "create subscription s connection 'postgresql://a:hidden@b'",
+                            "do $$declare p text := 'hidden'; begin execute 'alter role a password"
+                                    + " '"
+                        })
+                .allSatisfy(text ->
+                        assertThat(SlowStatementLog.shown(text))
+                                .doesNotContain("hidden")
+                                .endsWith(" ..."));
+        assertThat(SlowStatementLog.shown("/* create user */ select 'a'")).endsWith("'a'");
     }
 
     @Test

@@ -220,6 +220,20 @@ class MonitoringTest {
     }
 
     @Test
+    void aSyntaxErrorAndAFailedCommit_countAsRollbacks() throws SQLException {
+        try (var session = connect("one")) {
+            rows(session, "CREATE TEMP TABLE late (i int UNIQUE DEFERRABLE INITIALLY DEFERRED)");
+            var count = "SELECT xact_rollback FROM pg_stat_database";
+            int before = Integer.parseInt(rows(session, count).getFirst());
+            assertThatThrownBy(() -> rows(session, "SELEC")).isInstanceOf(SQLException.class);
+            assertThatThrownBy(() -> rows(session, "INSERT INTO late VALUES (1), (1)"))
+                    .isInstanceOf(SQLException.class);
+
+            assertThat(Integer.parseInt(rows(session, count).getFirst())).isEqualTo(before + 2);
+        }
+    }
+
+    @Test
     void statements_areCountedWithoutTheirConstants_onceTheExtensionIsThere() throws Exception {
         try (var session = connect("one");
                 var simple = new RawClient(server.port(), "postgres")) {

@@ -167,6 +167,17 @@ class SessionWatchdogTest {
     }
 
     @Test
+    void reset_returnsToTheTimeoutOfAlterSystem() throws Exception {
+        answer(other, "ALTER SYSTEM SET statement_timeout = '1h'");
+        sessions.runWatchdog();
+        for (var reset : new String[] {"RESET statement_timeout", "RESET ALL", "DISCARD ALL"}) {
+            answer(session, "SET statement_timeout = 0");
+            answer(session, reset);
+            assertThat(answer(session, "SHOW statement_timeout")).as(reset).isEqualTo("1h");
+        }
+    }
+
+    @Test
     void sessionsOfADroppedRole_end_ifThatIsWanted() throws Exception {
         answer(other, "CREATE ROLE gone LOGIN");
         try (var orphan = Clients.connect(server, "gone")) {

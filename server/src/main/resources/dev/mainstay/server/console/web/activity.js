@@ -6,7 +6,11 @@ import { badge, code, el, note, table } from './dom.js';
 import { duration, number } from './format.js';
 
 const who = ({ pid, member }) => `${pid} on ${member}`;
-const stateOf = ({ state, blockers }) => (blockers?.length > 0 ? 'waits for a lock' : state);
+
+function stateOf({ state, wait_event: event, blockers }) {
+  if (event === 'SyncRep') return 'waits for a synchronous standby';
+  return blockers?.length > 0 ? 'waits for a lock' : state;
+}
 
 /** Lists each session that blocks others and waits for nobody, with its waiters below it. */
 function blocking(sessions) {

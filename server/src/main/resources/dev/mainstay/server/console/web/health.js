@@ -14,13 +14,16 @@ const STATUSES = {
 
 const banner = (tone, heading, ...content) => el('div', { class: `card banner ${tone}` }, el('h2', {}, heading), content);
 
-function summary({ status, failures_survived: failures }) {
+const lacksStandbys = (detail) => detail.includes('synchronous_standby_names');
+
+function summary({ status, detail, failures_survived: failures }) {
   if (status === 'unavailable' || status === 'fenced') return 'nothing can be written here';
   if (status === 'standby') return 'it follows its primary, and is read-only';
+  if (lacksStandbys(detail)) return 'commits wait for a synchronous standby';
   return failures > 0 ? `it survives ${failures} more failure${failures > 1 ? 's' : ''}` : 'the next failure stops writes';
 }
 
-function advice({ status, members, reachable, majority }) {
+function advice({ status, detail, members, reachable, majority }) {
   if (status === 'fenced') return ['Another site takes over. Make this cluster its standby, as the manual’s “Run a second site” shows.'];
   if (status === 'standby' || status === 'ok') return [];
   if (reachable < majority) {
@@ -32,6 +35,7 @@ function advice({ status, members, reachable, majority }) {
     ];
   }
   if (status === 'unavailable') return ['An election takes a few seconds. If this lasts, read the journals of the nodes.'];
+  if (lacksStandbys(detail)) return [['Start the standby, or run ', code('ALTER SYSTEM RESET synchronous_standby_names'), '.']];
   if (reachable < members) {
     return [['Start each node that is down; its journal says why it ended. If its data is lost, run ',
       code("SELECT ha.replace_member('NAME')"), '. A node with a list of peers replaces itself.']];
