@@ -142,6 +142,7 @@ async function findsAndCancelsABlocker() {
   assert.ok(await metric(leader, 'sql_lock_wait_seconds_total') > 0);
   assert.ok(await metric(leader, 'sql_commit_duration_seconds_count') > 0);
   assert.ok(await metric(leader, 'slot_lag_bytes{slot="warehouse"}') > 0);
+  assert.equal(await metric(leader, 'slot_lost{slot="warehouse"}'), 0);
 
   await blocker.query('ROLLBACK; BEGIN; INSERT INTO stock VALUES (3)');
   const building = outcome(waiter.query('CREATE INDEX CONCURRENTLY ON stock (note)'));

@@ -116,12 +116,18 @@ class FormatsTest {
             shown = new String(in.readAllBytes(), UTF_8);
         }
         var docs = Path.of(Files.exists(Path.of("docs")) ? "docs" : "../docs", "monitoring");
+        // A node exports these only if it has followers, a certificate or a slot.
+        var conditional =
+                List.of(
+                        "mainstay_member_silent_seconds",
+                        "mainstay_certificate_expiry_timestamp_seconds",
+                        "mainstay_slot_lag_bytes",
+                        "mainstay_slot_lost");
         for (var file : List.of("alerts.yml", "grafana.json")) {
             var text = Files.readString(docs.resolve(file));
             assertThat(Pattern.compile("\\b(mainstay|process|grpc)_\\w+").matcher(text).results())
                     .extracting(MatchResult::group)
-                    // Only a leader with other members exports this metric.
-                    .filteredOn(name -> !name.equals("mainstay_member_silent_seconds"))
+                    .filteredOn(name -> !conditional.contains(name))
                     .isNotEmpty()
                     .allSatisfy(name -> assertThat(shown).containsPattern("(?m)^" + name + "[ {]"));
         }
