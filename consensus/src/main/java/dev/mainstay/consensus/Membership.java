@@ -52,7 +52,7 @@ public record Membership(
     }
 
     public boolean isReplica(MemberId id) {
-        return replicas.stream().anyMatch(member -> member.id().equals(id));
+        return !replicas.isEmpty() && replicas.stream().anyMatch(member -> member.id().equals(id));
     }
 
     public boolean isCascading(MemberId id) {
