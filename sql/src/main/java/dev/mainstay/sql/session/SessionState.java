@@ -301,7 +301,8 @@ final class SessionState implements Backend, SessionSettings.Session {
                                     || !context.settings.get(AsOfSetting.NAME).isEmpty());
             case "transaction_deferrable" -> onOff(context.block.modes().isDeferrable());
             case "seed" -> "unavailable";
-            case "lc_collate", "lc_ctype" -> context.env.catalog().currentDatabase().locale(name);
+            case "lc_collate", "lc_ctype" ->
+                    context.env.latestCatalog().currentDatabase().locale(name);
             case "archive_mode" -> onOff(!context.settings.get("ha.archive").isEmpty());
             case "primary_conninfo" -> primary();
             case "ha.last_commit_lsn" -> LsnSetting.show(context.block.committedLsn());
