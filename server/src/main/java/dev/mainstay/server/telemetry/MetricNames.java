@@ -133,7 +133,7 @@ final class MetricNames {
                     plain("store.cache_bytes", "Bytes of memory for blocks and what is written."),
                     plain(
                             "store.row_cache_bytes",
-                            "Bytes of the heap for rows that are scanned repeatedly."),
+                            "Bytes of the heap for rows that are read repeatedly."),
                     plain("store.memtable_bytes", "Bytes that were written and not yet flushed."),
                     plain("store.history_bytes", "Bytes of commands whose old versions are kept."),
                     plain("store.pending_compaction_bytes", "Bytes that are still to be merged."),

@@ -87,7 +87,7 @@ final class CachingCursor implements ByteCursor {
 
     private void openPart(byte[] from) {
         bytes = 0;
-        var page = cache.pageOf(from);
+        var page = cache.pageToScan(from);
         if (page == null) {
             unreserved = from;
             partEnd = cache.nextPageOr(from, to);
@@ -96,7 +96,7 @@ final class CachingCursor implements ByteCursor {
             boolean isFirst = RowCache.isBefore(page.from, from);
             partEnd = isLast ? to : page.to;
             isLong |= !isFirst && !isLast;
-            page.touch();
+
             var rows = page.since <= sequence ? page.rows() : null;
             if (rows != null) {
                 packed = rows;

@@ -106,12 +106,16 @@ final class PointCache {
     }
 
     private static int index(byte[] key) {
+        return hash(key, SLOT_BITS);
+    }
+
+    static int hash(byte[] key, int bits) {
         // Arrays.hashCode would give many neighbouring integer keys the same hash.
         int hash = 0;
         for (byte part : key) {
             hash = (hash + part) * 0x9E3779B1;
         }
-        return hash >>> (Integer.SIZE - SLOT_BITS);
+        return hash >>> (Integer.SIZE - bits);
     }
 
     private static boolean fits(byte[] key, int valueBytes) {

@@ -309,7 +309,7 @@ public final class RocksByteStore implements ByteStore {
                     points.clear();
                 }
                 if (hasRanges) {
-                    cache.remove(first, last);
+                    cache.invalidate(first, last);
                     if (value != null) {
                         gaps.cut(first, last);
                     }
@@ -320,7 +320,7 @@ public final class RocksByteStore implements ByteStore {
                 writeRecords(batch);
             } else {
                 gaps.cut(sorted.rows().firstKey(), sorted.rows().lastKey());
-                cache.remove(sorted.rows().firstKey(), sorted.rows().lastKey());
+                cache.invalidate(sorted.rows().firstKey(), sorted.rows().lastKey());
                 points.clear();
                 writeWithSorted(batch, sorted);
             }

@@ -47,11 +47,19 @@ record RocksReader(
             if (page != null) {
                 return page.get(key);
             }
-            var found = database.pointCache.get(key, batches, _ -> new Peeked(read(family, key)));
+            var found = database.pointCache.get(key, batches, this::readUncached);
             return Objects.requireNonNull(found).value();
         } finally {
             lifetime.leave();
         }
+    }
+
+    private Peeked readUncached(byte[] key) {
+        var value = read(ColumnFamily.CURRENT, key);
+        if (value != null) {
+            PageLoader.sample(this, key, value);
+        }
+        return new Peeked(value);
     }
 
     private byte @Nullable [] read(ColumnFamily family, byte[] key) {
@@ -68,7 +76,7 @@ record RocksReader(
     private @Nullable PackedRows cachedRows(byte[] key) {
         var page = database.rowCache.pageOf(key);
         return page != null && (snapshot == null || page.since <= snapshot.getSequenceNumber())
-                ? page.rows()
+                ? page.rowsFor(key)
                 : null;
     }
 

@@ -2,6 +2,7 @@ package dev.mainstay.statemachine.storage;
 
 import java.lang.ref.SoftReference;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -9,9 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps rows of [ColumnFamily#CURRENT] that are scanned repeatedly on the heap, where reading them
+/// Keeps rows of [ColumnFamily#CURRENT] that are read repeatedly on the heap, where reading them
 /// takes no native call. Thread-safe.
 ///
 /// The cache consists of *pages*, which are disjoint key ranges. While a page is in the cache, no
@@ -25,6 +27,11 @@ import org.jspecify.annotations.Nullable;
 /// there. The next scan of such a snapshot *fills* the page, and later readers use its rows. Rows
 /// that are scanned only once, or that are written between two scans, are never copied.
 ///
+/// There are two additions for reads by key. [PageLoader] adds filled pages, if nothing at all was
+/// written since its snapshot. And instead of removing a filled page for a single key, the writer
+/// *marks* the key's hash in the page. Such a page still answers for the unmarked keys, and the
+/// next scan removes it.
+///
 /// Removing a page is always safe. A full cache removes only pages that no scan has used lately, so
 /// a table that is too large keeps its first part cached.
 public final class RowCache {
@@ -32,7 +39,7 @@ public final class RowCache {
     static final int PAGE_BYTES = 32 << 10;
 
     /// A page's bounds, its objects and its entry in the map.
-    private static final int PAGE_OVERHEAD = 256;
+    private static final int PAGE_OVERHEAD = 400;
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -46,6 +53,9 @@ public final class RowCache {
     /// Until this time no page is reserved. Written by any thread that finds memory short.
     private static volatile long pausedUntil = System.nanoTime();
 
+    /// Until this time no page is loaded. Written by any thread that finds the cache full.
+    private static volatile long fullUntil = System.nanoTime();
+
     private final ConcurrentSkipListMap<byte[], Page> pages =
             new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
     private final Lock writeLock;
@@ -53,6 +63,11 @@ public final class RowCache {
 
     /// The keys `from <= key < to`.
     static final class Page {
+        private static final int MARK_BITS = 10;
+
+        /// With more marks, too many reads would miss the page.
+        private static final int MARKS_MAX = 256;
+
         final byte[] from;
         final byte[] to;
         final long since;
@@ -62,8 +77,15 @@ public final class RowCache {
         /// that fill the page.
         private volatile @Nullable SoftReference<PackedRows> rows;
 
-        /// Written by each scan of the page.
+        /// Written by each reader of the page.
         private volatile long usedAt = System.nanoTime();
+
+        /// Whether a scan has reserved or read the page. Written by the scans.
+        private volatile boolean isScanned;
+
+        /// The hashes of the keys that were written. The writer replaces the set, and never changes
+        /// it.
+        private volatile @Nullable BitSet marks;
 
         private Page(byte[] from, byte[] to, long since, int weight) {
             this.from = from;
@@ -77,12 +99,31 @@ public final class RowCache {
             return reference == null ? null : reference.get();
         }
 
-        void touch() {
-            usedAt = System.nanoTime();
+        /// Returns the rows if they are current for this key, or else null.
+        @Nullable PackedRows rowsFor(byte[] key) {
+            var written = marks;
+            var found =
+                    written != null && written.get(PointCache.hash(key, MARK_BITS)) ? null : rows();
+            if (found != null) {
+                usedAt = System.nanoTime();
+            }
+            return found;
+        }
+
+        /// Marks a key as written. Returns false if the page is not worth keeping.
+        private boolean mark(byte[] key) {
+            var written = new BitSet(1 << MARK_BITS);
+            var before = marks;
+            if (before != null) {
+                written.or(before);
+            }
+            written.set(PointCache.hash(key, MARK_BITS));
+            marks = written;
+            return rows != null && written.cardinality() <= MARKS_MAX;
         }
     }
 
-    /// @param writeLock held by the writer from before [#remove] until its batch is visible
+    /// @param writeLock held by the writer from before [#invalidate] until its batch is visible
     RowCache(Lock writeLock, LongSupplier newestSequence) {
         this.writeLock = writeLock;
         this.newestSequence = newestSequence;
@@ -112,6 +153,29 @@ public final class RowCache {
         return entry != null && isBefore(key, entry.getValue().to) ? entry.getValue() : null;
     }
 
+    /// Like [#pageOf], but removes a page that has marks.
+    @Nullable Page pageToScan(byte[] key) {
+        var page = pageOf(key);
+        if (page == null) {
+            return null;
+        }
+        if (page.marks != null) {
+            remove(page);
+            return null;
+        }
+        page.usedAt = System.nanoTime();
+        page.isScanned = true;
+        return page;
+    }
+
+    /// Returns where the last page before `key` ends, or `limit` if that is nearer.
+    byte[] previousEndOr(byte[] key, byte[] limit) {
+        var before = pages.floorEntry(key);
+        var end = before == null ? limit : before.getValue().to;
+        // Another thread may have added a page that covers the key.
+        return isBefore(end, limit) ? limit : isBefore(key, end) ? key : end;
+    }
+
     /// Returns where the first page after `key` begins, or `limit` if that comes first.
     byte[] nextPageOr(byte[] key, byte[] limit) {
         var next = pages.higherKey(key);
@@ -132,14 +196,58 @@ public final class RowCache {
             return;
         }
         try {
-            var before = pages.lowerEntry(to);
-            if (before == null || !isBefore(from, before.getValue().to)) {
-                IN_USE.add(this);
-                BYTES.addAndGet(weight);
-                pages.put(from, new Page(from, to, newestSequence.getAsLong(), (int) weight));
-            }
+            var page = new Page(from, to, newestSequence.getAsLong(), (int) weight);
+            page.isScanned = true;
+            addIfFree(page);
         } finally {
             writeLock.unlock();
+        }
+    }
+
+    /// Returns whether a snapshot should load a page around a key, and makes way for that page.
+    boolean prepareLoad(byte[] key, long sequence) {
+        long now = System.nanoTime();
+        if (now - pausedUntil < 0
+                || now - fullUntil < 0
+                || sequence != newestSequence.getAsLong()) {
+            return false;
+        }
+        var present = pageOf(key);
+        if (present != null) {
+            if (present.rows() != null) {
+                return false;
+            }
+            remove(present);
+        }
+        if (!makeRoom(PackedRows.BYTES_MAX, page -> now - page.usedAt > IDLE_NANOS)) {
+            fullUntil = now + SWEEP_NANOS;
+            return false;
+        }
+        return true;
+    }
+
+    /// Adds all rows that a snapshot has in a range, unless the store has changed since.
+    void addLoaded(byte[] from, byte[] to, long sequence, PackedRows rows, long bytes) {
+        var page =
+                new Page(from, to, sequence, (int) bytes + PAGE_OVERHEAD + from.length + to.length);
+        page.rows = new SoftReference<>(rows);
+        if (writeLock.tryLock()) {
+            try {
+                if (sequence == newestSequence.getAsLong()) {
+                    addIfFree(page);
+                }
+            } finally {
+                writeLock.unlock();
+            }
+        }
+    }
+
+    private void addIfFree(Page page) {
+        var before = pages.lowerEntry(page.to);
+        if (before == null || !isBefore(page.from, before.getValue().to)) {
+            IN_USE.add(this);
+            BYTES.addAndGet(page.weight);
+            pages.put(page.from, page);
         }
     }
 
@@ -148,22 +256,20 @@ public final class RowCache {
         if (now - pausedUntil < 0) {
             return false;
         }
-        if (BYTES.get() + weight > BYTES_MAX) {
-            IN_USE.forEach(cache -> cache.removeIdle(now));
-            if (BYTES.get() + weight > BYTES_MAX) {
-                pausedUntil = now + SWEEP_NANOS;
-                return false;
-            }
+        // A scan gains more from a page than reads by key do.
+        if (!makeRoom(weight, page -> !page.isScanned || now - page.usedAt > IDLE_NANOS)) {
+            pausedUntil = now + SWEEP_NANOS;
+            return false;
         }
         return true;
     }
 
-    private void removeIdle(long now) {
-        for (var page : pages.values()) {
-            if (now - page.usedAt > IDLE_NANOS) {
-                remove(page);
-            }
+    private static boolean makeRoom(long weight, Predicate<Page> mayRemove) {
+        if (BYTES.get() + weight > BYTES_MAX) {
+            IN_USE.forEach(cache ->
+                    cache.pages.values().stream().filter(mayRemove).forEach(cache::remove));
         }
+        return BYTES.get() + weight <= BYTES_MAX;
     }
 
     /// Fills a page, or removes it if its rows have outgrown what was reserved.
@@ -177,9 +283,15 @@ public final class RowCache {
         }
     }
 
-    /// Removes the pages that cover a key from `first` to `last`. The caller holds the writer's
-    /// lock.
-    void remove(byte[] first, byte[] last) {
+    /// Announces a write of the keys from `first` to `last`. The caller holds the writer's lock.
+    void invalidate(byte[] first, byte[] last) {
+        if (Arrays.equals(first, last)) {
+            var page = pageOf(first);
+            if (page != null && !page.mark(first)) {
+                remove(page);
+            }
+            return;
+        }
         for (var entry = pages.floorEntry(last);
                 entry != null && isBefore(first, entry.getValue().to);
                 entry = pages.floorEntry(last)) {

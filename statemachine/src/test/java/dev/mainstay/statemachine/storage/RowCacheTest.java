@@ -12,6 +12,7 @@ import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -148,6 +149,61 @@ final class RowCacheTest {
                 var expected = past.rows.get(key(at));
                 assertThat(past.snapshot.get(CURRENT, bytes(key(at))))
                         .isEqualTo(expected == null ? null : bytes(expected));
+            }
+            if (pasts.size() > 5) {
+                pasts.remove().snapshot.close();
+            }
+        }
+        pasts.forEach(past -> past.snapshot.close());
+    }
+
+    private static void assertReadsByKey(Past past, int from, int to) {
+        for (int number = from; number < to; number++) {
+            var expected = past.rows.get(key(number));
+            assertThat(past.snapshot.get(CURRENT, bytes(key(number))))
+                    .isEqualTo(expected == null ? null : bytes(expected));
+        }
+    }
+
+    @Test
+    void readsByKey_loadPages_whichOutliveSingleWrites() {
+        try (var snapshot = store.openSnapshot()) {
+            assertReadsByKey(new Past(snapshot, rows), 0, ROWS);
+        }
+        long loaded = store.database().rowCache.bytes();
+        assertThat(loaded).isGreaterThan(ROWS * FILLER.length() / 2);
+
+        for (int number = 0; number < ROWS; number += 50) {
+            put(number, number + 1, "new");
+        }
+
+        assertThat(store.database().rowCache.bytes()).isEqualTo(loaded);
+        assertThat(store.get(CURRENT, bytes(key(50)))).isEqualTo(bytes("new"));
+        assertThat(scan()).isEqualTo(rows);
+    }
+
+    /// The rows are too large for the [PointCache], so each read may load a page.
+    @Test
+    void loadedPages_giveEverySnapshotItsOwnRows_amongTombstonesAndLargeRows() {
+        var random = new SplittableRandom(42);
+        var pasts = new ArrayDeque<Past>();
+        for (int round = 0; round < 400; round++) {
+            int at = random.nextInt(300);
+            switch (random.nextInt(8)) {
+                case 0 ->
+                        IntStream.range(at, at + random.nextInt(90)).forEach(n -> delete(n, n + 1));
+                case 1 -> delete(at, at + 2 + random.nextInt(20));
+                case 2, 3, 4 -> put(at, at + random.nextInt(100), FILLER.repeat(2) + round);
+                case 5 -> put(at, at + 1, "y".repeat(random.nextInt(80_000)));
+                default -> store.flush();
+            }
+            pasts.add(new Past(store.openSnapshot(), new TreeMap<>(rows)));
+            for (var past : List.of(pasts.getLast(), pasts.getFirst())) {
+                assertReadsByKey(past, 0, 400);
+                if (random.nextInt(4) == 0) {
+                    assertThat(scan(past.snapshot, "1", key(at)))
+                            .isEqualTo(past.rows.headMap(key(at)));
+                }
             }
             if (pasts.size() > 5) {
                 pasts.remove().snapshot.close();

@@ -1,0 +1,94 @@
+package dev.mainstay.statemachine.storage;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+
+/// Copies the neighbours of a row that was read by key into the [RowCache]. Only a sample of the
+/// reads does so, which bounds the cost and favours the ranges that are read most. Any thread.
+final class PageLoader {
+
+    /// A page costs about as much as ten reads from RocksDB.
+    private static final int READS_PER_PAGE = 32;
+
+    /// The most bytes on each side of the row.
+    private static final int SIDE_BYTES = 24 << 10;
+
+    /// With larger rows a page would save too few reads.
+    private static final int ROW_BYTES_MAX = 1 << 10;
+
+    /// A page ends at a longer run of tombstones.
+    private static final int SKIPS_MAX = 64;
+
+    /// The keys of a SQL table or index have so many first bytes in common.
+    private static final int PREFIX_BYTES = 5;
+
+    private PageLoader() {}
+
+    /// Reports that a snapshot has read a row from RocksDB. The caller is in the reader's lifetime.
+    static void sample(RocksReader reader, byte[] key, byte[] value) {
+        var snapshot = reader.snapshot();
+        if (snapshot != null
+                && ThreadLocalRandom.current().nextInt(READS_PER_PAGE) == 0
+                && key.length > PREFIX_BYTES
+                && PackedRows.weight(key, value) <= ROW_BYTES_MAX
+                && !reader.isWaitingForDisk()) {
+            load(reader, snapshot.getSequenceNumber(), key.clone());
+        }
+    }
+
+    private static void load(RocksReader reader, long sequence, byte[] key) {
+        var cache = reader.database().rowCache;
+        if (!cache.prepareLoad(key, sequence)) {
+            return;
+        }
+        var first = Arrays.copyOf(key, PREFIX_BYTES);
+        var last = Arrays.copyOf(key, key.length + 1);
+        Arrays.fill(last, PREFIX_BYTES, last.length, (byte) 0xFF);
+
+        var rows = new ArrayList<Map.Entry<byte[], byte[]>>();
+        var from = read(reader, key, cache.previousEndOr(key, first), true, rows.reversed());
+        var to = read(reader, key, cache.nextPageOr(key, last), false, rows);
+        var builder = new PackedRows.Builder();
+        long bytes = 0;
+        for (var row : rows) {
+            boolean fits = builder.add(row.getKey(), row.getValue());
+            assert fits : "both sides together exceed a page";
+            bytes += PackedRows.weight(row.getKey(), row.getValue());
+        }
+        if (!rows.isEmpty()) {
+            cache.addLoaded(from, to, sequence, builder.build(), bytes);
+        }
+    }
+
+    /// Adds the rows on one side of `key`, and returns the bound up to which none is missing.
+    private static byte[] read(
+            RocksReader reader,
+            byte[] key,
+            byte[] limit,
+            boolean descending,
+            List<Map.Entry<byte[], byte[]>> rows) {
+        var bound = key;
+        int bytes = 0;
+        try (var cursor =
+                RocksCursor.borrowing(
+                        reader,
+                        descending ? limit : key,
+                        descending ? key : limit,
+                        descending,
+                        SKIPS_MAX)) {
+            while (cursor.next()) {
+                var row = Map.entry(cursor.key(), cursor.value());
+                bytes += PackedRows.weight(row.getKey(), row.getValue());
+                if (bytes > SIDE_BYTES) {
+                    return descending ? bound : row.getKey();
+                }
+                rows.add(row);
+                bound = descending ? row.getKey() : EmptyRanges.successor(row.getKey());
+            }
+            return cursor.hasGivenUp() ? bound : limit;
+        }
+    }
+}
