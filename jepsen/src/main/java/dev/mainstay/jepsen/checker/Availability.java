@@ -16,9 +16,14 @@ import java.util.TreeMap;
 /// shrinks with the time that the node spent under faults.
 public final class Availability implements Checker {
 
-    // A function with fewer calls is not checked.
+    // A function with fewer calls is not checked. If it has any response, a burst is one call.
+
     private static final long CALLS_MIN = 20;
     private static final Duration PAUSE = Duration.ofMillis(500);
+
+    /// While no call of any function gets a response, the pause is so many times as long. Otherwise
+    /// one restart of all nodes would outweigh the responses of a function that is called rarely.
+    private static final int OUTAGE_PAUSES = 10;
 
     private final int percentMin;
     private final long readsPerNodeMin;
@@ -64,11 +69,16 @@ public final class Availability implements Checker {
     public CheckerVerdict check(RunHistory history) {
         Map<String, Tally> byFunction = new TreeMap<>();
         Map<String, Tally> byNode = new TreeMap<>();
+        long responses = 0;
         for (var op : history.ops()) {
-            byFunction.computeIfAbsent(op.function(), _ -> new Tally()).add(op, pauseNanos);
+            responses += Tally.isAnswered(op) ? 1 : 0;
+            byFunction
+                    .computeIfAbsent(op.function(), _ -> new Tally())
+                    .add(op, pauseNanos, responses);
             var asked = op.invoke().about();
             if (!asked.node().isEmpty() && !asked.mode().isEmpty()) {
-                byNode.computeIfAbsent(asked.node(), _ -> new Tally()).add(op, pauseNanos);
+                byNode.computeIfAbsent(asked.node(), _ -> new Tally())
+                        .add(op, pauseNanos, responses);
             }
         }
         var findings = new Findings(name());
@@ -84,7 +94,8 @@ public final class Availability implements Checker {
         findings.count(function + " calls", tally.calls);
         findings.count(function + " ok", tally.ok);
         findings.count(function + " unknown", tally.unknown);
-        if (tally.calls >= CALLS_MIN && tally.answered * 100 < tally.counted() * percentMin) {
+        var calls = tally.answered == 0 ? tally.calls : tally.counted();
+        if (calls >= CALLS_MIN && tally.answered * 100 < tally.counted() * percentMin) {
             findings.add(
                     "unavailable",
                     "%d of %d calls of %s were answered, less than %d %%"
@@ -140,13 +151,20 @@ public final class Availability implements Checker {
         private long unanswered;
         private long unansweredNanos = Long.MIN_VALUE / 2;
 
-        void add(Op op, long pauseNanos) {
+        private long responsesAtUnanswered = -1;
+
+        /// @param responses how many calls of all functions were answered so far
+        void add(Op op, long pauseNanos, long responses) {
+            var pause = pauseNanos * (responses == responsesAtUnanswered ? OUTAGE_PAUSES : 1);
+
             calls++;
             ok += op.isOk() ? 1 : 0;
             unknown += op.isUnknown() ? 1 : 0;
-            if (op.isOk() || isStoresNo(op)) {
+            if (isAnswered(op)) {
                 answered++;
-            } else if (op.invoke().nanos() - unansweredNanos >= pauseNanos) {
+            } else if (op.invoke().nanos() - unansweredNanos >= pause) {
+                responsesAtUnanswered = responses;
+
                 unanswered++;
                 unansweredNanos = op.invoke().nanos();
             }
@@ -154,6 +172,10 @@ public final class Availability implements Checker {
 
         long counted() {
             return answered + unanswered;
+        }
+
+        static boolean isAnswered(Op op) {
+            return op.isOk() || isStoresNo(op);
         }
 
         private static boolean isStoresNo(Op op) {

@@ -49,6 +49,34 @@ class AvailabilityTest {
         assertThat(verdict.isValid()).isTrue();
     }
 
+    /// Lets `copy` fail once a second.
+    private static Script failingCopies(int seconds, boolean areReadsAnswered) {
+        var script = new Script();
+        for (var second = 0; second < seconds; second++) {
+            script.at(second * 1_000L).invoke(1, "copy", null).fail(1, OpFailure.Kind.NOT_SENT);
+            if (areReadsAnswered) {
+                script.call("read", null);
+            }
+        }
+        return script;
+    }
+
+    private static boolean isValid(Script script) {
+        return Availability.ofCalls().check(script.history()).isValid();
+    }
+
+    @Test
+    void aRestartOfAllNodes_doesNotOutweighARareFunction() {
+        assertThat(isValid(failingCopies(30, false).call("copy", null))).isTrue();
+    }
+
+    @Test
+    void aFunctionThatFailsAlone_orAlways_orForMinutes_isUnavailable() {
+        assertThat(isValid(failingCopies(30, true).call("copy", null))).isFalse();
+        assertThat(isValid(failingCopies(30, false))).isFalse();
+        assertThat(isValid(failingCopies(120, false).call("copy", null))).isFalse();
+    }
+
     @Test
     void aFewCalls_sayNothing() {
         assertThat(checker.check(calls(0, 19, OpFailure.Kind.TIMEOUT).history()).isValid())
