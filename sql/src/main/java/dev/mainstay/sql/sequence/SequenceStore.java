@@ -25,7 +25,9 @@ final class SequenceStore {
     private static final int STAMP_OFFSET = 9;
     private static final int BLOCK_MIN = 32;
     private static final int BLOCK_MAX = 4_096;
-    private static final long BUSY_NANOS = 100_000_000;
+
+    /// How long a block should last.
+    private static final long BLOCK_NANOS = 500_000_000;
 
     private final TransactionManager transactions;
 
@@ -108,11 +110,16 @@ final class SequenceStore {
                         + ")");
     }
 
-    /// Reserves a block. Each block costs a commit, so blocks grow while they are used up quickly.
+    /// Reserves a block. All callers wait for its commit, so its size follows the rate at which the
+    /// last block was used up.
     private void reserve(SequenceDefinition target, Block block) {
         long now = System.nanoTime();
-        boolean isBusy = block.definition != null && now - block.reservedAt < BUSY_NANOS;
-        block.size = isBusy ? Math.min(BLOCK_MAX, block.size * 2) : BLOCK_MIN;
+        long wanted =
+                block.definition == null
+                        ? 0
+                        : block.size * BLOCK_NANOS / Math.max(1, now - block.reservedAt);
+        block.size = Math.clamp(wanted, BLOCK_MIN, Math.min(BLOCK_MAX, block.size * 2));
+
         block.reservedAt = now;
         write(
                 target,
