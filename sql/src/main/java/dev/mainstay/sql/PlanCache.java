@@ -84,7 +84,7 @@ final class PlanCache {
                         ? key
                         : new Variant(key, first.policies().outcomesFor(env));
         if (allocated > 0 && allocated < MEASURED_BYTES_MIN) {
-            plans.put(place, planned, allocated + 2L * key.text().length());
+            plans.offer(place, planned, allocated + 2L * key.text().length());
         } else {
             plans.put(place, planned);
         }

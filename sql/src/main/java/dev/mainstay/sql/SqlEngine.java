@@ -185,7 +185,7 @@ public final class SqlEngine implements Engine {
                     NormalizedStatement.of(source.text(), source.raw().from(), source.raw().to());
             known = new Fingerprint(outline.id(), outline.text());
             if (key.length() <= KEPT_LENGTH_MAX) {
-                fingerprints.put(key, known, 4L * key.length());
+                fingerprints.offer(key, known, 4L * key.length());
             }
         }
         return known;
@@ -202,7 +202,7 @@ public final class SqlEngine implements Engine {
             }
             notices.forEach(listener);
             if (text.length() <= KEPT_LENGTH_MAX && notices.isEmpty()) {
-                texts.put(text, known, TREE_BYTES * text.length());
+                texts.offer(text, known, TREE_BYTES * text.length());
             }
         }
         return known;

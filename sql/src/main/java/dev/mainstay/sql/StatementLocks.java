@@ -8,7 +8,7 @@ import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -21,13 +21,16 @@ record StatementLocks(List<Lock> locks) {
     /// Lists the locks, with written tables first as in PostgreSQL. Built-in relations never change
     /// and temporary ones are private, so neither is locked.
     static StatementLocks of(List<TableUse> accesses, CatalogView catalog) {
-        return new StatementLocks(
-                accesses.stream()
-                        .filter(access -> isShared(access.relation(), catalog))
-                        .sorted(Comparator.comparing(a -> a.purpose() != TableUse.Purpose.WRITE))
-                        .map(access -> new Lock(access.relation(), mode(access.purpose())))
-                        .distinct()
-                        .toList());
+        var locks = new LinkedHashSet<Lock>();
+        for (boolean isWritten : new boolean[] {true, false}) {
+            for (var access : accesses) {
+                if ((access.purpose() == TableUse.Purpose.WRITE) == isWritten
+                        && isShared(access.relation(), catalog)) {
+                    locks.add(new Lock(access.relation(), mode(access.purpose())));
+                }
+            }
+        }
+        return locks.isEmpty() ? NONE : new StatementLocks(List.copyOf(locks));
     }
 
     StatementLocks and(StatementLocks later) {

@@ -94,6 +94,9 @@ public final class OperatorCatalog {
     /// types, the one in the earliest schema hides the others.
     public static List<Operator> visible(CatalogView catalog, String name, List<Integer> path) {
         var all = named(catalog, name);
+        if (areInOneSchema(all)) {
+            return path.contains(all.getFirst().namespace()) ? all : List.of();
+        }
         var found = new CheckedList<Operator>();
         for (int namespace : path) {
             int earlier = found.size();
@@ -106,6 +109,15 @@ public final class OperatorCatalog {
             }
         }
         return found;
+    }
+
+    private static boolean areInOneSchema(List<Operator> operators) {
+        for (var operator : operators) {
+            if (operator.namespace() != operators.getFirst().namespace()) {
+                return false;
+            }
+        }
+        return !operators.isEmpty();
     }
 
     /// Returns whether the search path finds the operator by its name and argument types.

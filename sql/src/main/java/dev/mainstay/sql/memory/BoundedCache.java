@@ -1,5 +1,6 @@
 package dev.mainstay.sql.memory;
 
+import java.util.BitSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,10 @@ public final class BoundedCache<K, V> {
 
     private static final int ENTRY_BYTES = 96;
     private static final int MEASURED_OBJECTS_MAX = 100_000;
+    private static final int OFFER_HASH_BITS = 18;
+
+    /// How many declined keys are remembered. At most one in 16 new keys is mistaken for one.
+    private static final int DECLINED_MAX = 1 << (OFFER_HASH_BITS - 4);
 
     private record Entry<V>(V value, long bytes) {}
 
@@ -22,6 +27,11 @@ public final class BoundedCache<K, V> {
 
     /// Guarded by `this`.
     private long youngBytes;
+
+    /// The hashes of the keys that [#offer] has declined, and their number. Guarded by `this`.
+    private final BitSet declined = new BitSet();
+
+    private int declinedCount;
 
     public BoundedCache(long bytesMax) {
         this.generationBytes = bytesMax / 2;
@@ -60,6 +70,22 @@ public final class BoundedCache<K, V> {
         }
         var replaced = young.put(key, entry);
         youngBytes += entry.bytes - (replaced == null ? 0 : replaced.bytes);
+    }
+
+    /// Like [#put(Object, Object, long)], but a cache that has filled a generation takes a key only
+    /// at its second offer. Values that are never used again would displace the others, and the
+    /// garbage collector would have to copy them.
+    public synchronized void offer(K key, V value, long bytes) {
+        int hash = (key.hashCode() * 0x9E3779B1) >>> (Integer.SIZE - OFFER_HASH_BITS);
+        if (old.isEmpty() || declined.get(hash)) {
+            put(key, value, bytes);
+            return;
+        }
+        if (++declinedCount > DECLINED_MAX) {
+            declined.clear();
+            declinedCount = 1;
+        }
+        declined.set(hash);
     }
 
     public synchronized void clear() {
