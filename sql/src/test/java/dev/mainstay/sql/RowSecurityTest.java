@@ -188,4 +188,13 @@ class RowSecurityTest {
         assertThat(plans).hasSize(2);
         assertThat(ask("explain table t")).contains("Index Cond: (tenant =");
     }
+
+    @Test
+    void aPolicyThatIsSplitIntoIndexScans_stillPrecedesTheQuerysConditions() {
+        run("alter table t add shown bool; create index on t (tenant)");
+        run("insert into t select i, i, i <> 5 from generate_series(4, 2000) i; analyze t");
+        run("create policy p on t using (k = 1 or (tenant = 5 and shown)); set role ann");
+
+        assertThat(ask("select k from t where 4 / (k - 5) < 0")).isEqualTo("1");
+    }
 }

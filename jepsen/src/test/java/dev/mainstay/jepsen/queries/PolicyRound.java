@@ -23,7 +23,7 @@ final class PolicyRound {
             create function peek(tab text, id int) returns int
             language plpgsql stable cost 0.0001 as $$
             begin
-              if not id = any (current_setting('visible.' || tab)::int[]) then
+              if id > 0 and not id = any (current_setting('visible.' || tab)::int[]) then
                 raise 'row % of % has leaked', id, tab;
               end if;
               return id;

@@ -108,17 +108,17 @@ final class OrPaths {
         var others = new ArrayList<>(all);
         others.remove(either);
         return branches(either).size() <= EXCLUSIVE_BRANCHES_MAX
-                ? exclusive(branches(either), others, table.columns)
-                : overlapping(branches(either), others);
+                ? exclusive(either, others, table.columns)
+                : overlapping(either, others);
     }
 
     /// Returns a path in which each branch excludes the rows of the earlier branches.
     private Path.@Nullable IndexOr exclusive(
-            List<Expr> branches, List<Clause> others, List<Expr> columns) {
+            Clause either, List<Clause> others, List<Expr> columns) {
         var parts = new ArrayList<Path>();
         var conditions = new ArrayList<>(others);
-        for (var branch : branches) {
-            var part = branch(branch, conditions, columns);
+        for (var branch : branches(either)) {
+            var part = branch(conjuncts(branch, either), conditions, columns);
             if (part == null) {
                 return null;
             }
@@ -131,7 +131,7 @@ final class OrPaths {
     /// Returns a path in which each branch produces all its rows, and duplicates are removed by row
     /// key. Other conditions are checked once, after that, unless they are small enough to be
     /// repeated.
-    private Path.@Nullable IndexOr overlapping(List<Expr> branches, List<Clause> others) {
+    private Path.@Nullable IndexOr overlapping(Clause either, List<Clause> others) {
         var columns = new LinkedHashSet<>(table.columns);
         columns.add(RowLockPlanner.key(table.entry));
         var keyed = List.copyOf(columns);
@@ -144,8 +144,8 @@ final class OrPaths {
                                         .limit(CONDITIONS_TRIED_MAX))
                         .toList();
         var parts = new ArrayList<Path>();
-        for (var branch : branches) {
-            var part = branch(branch, repeated, keyed);
+        for (var branch : branches(either)) {
+            var part = branch(conjuncts(branch, either), repeated, keyed);
             if (part == null) {
                 return null;
             }
@@ -182,6 +182,13 @@ final class OrPaths {
         return new Clause(table.level, condition, table.bit, 0, 0, null);
     }
 
+    /// Returns the conditions of a branch. Those of a policy must still precede the query's own.
+    private List<Clause> conjuncts(Expr branch, Clause either) {
+        var conditions = Simplifier.conjuncts(branch).stream().map(this::filter).toList();
+        conditions.forEach(condition -> condition.isPolicy = either.isPolicy);
+        return conditions;
+    }
+
     private Plan.Cost sum(List<Path> parts) {
         double total = 0;
         double rows = 0;
@@ -194,8 +201,8 @@ final class OrPaths {
     }
 
     /// Returns the cheapest path for a branch, or null if the branch bounds no index.
-    private @Nullable Path branch(Expr branch, List<Clause> others, List<Expr> columns) {
-        var conditions = Simplifier.conjuncts(branch).stream().map(this::filter).toList();
+    private @Nullable Path branch(
+            List<Clause> conditions, List<Clause> others, List<Expr> columns) {
         var filters = new ArrayList<>(others);
         filters.addAll(conditions);
         var own =
@@ -223,7 +230,7 @@ final class OrPaths {
             rest.remove(either);
             var nested =
                     branches(either).size() <= EXCLUSIVE_BRANCHES_MAX
-                            ? exclusive(branches(either), rest, columns)
+                            ? exclusive(either, rest, columns)
                             : null;
             if (nested != null) {
                 found.add(nested);
