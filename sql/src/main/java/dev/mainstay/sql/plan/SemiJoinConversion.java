@@ -39,7 +39,8 @@ final class SemiJoinConversion {
             List<JoinTree.Condition> rest) {
         var joined = tree;
         for (var part : decisive(parts(condition, new ArrayList<>()))) {
-            var join = join(joined, scope, part, true, isNullable);
+            var join = mayJoin(part) ? join(joined, scope, part, true, isNullable) : null;
+
             if (join == null) {
                 rest.add(new JoinTree.Condition(scope, part));
             } else {
@@ -70,6 +71,22 @@ final class SemiJoinConversion {
             to.add(condition);
         }
         return to;
+    }
+
+    /// The recheck of a locked row keeps a join's partner, but runs a subquery again, so the two
+    /// can give different results. A level that locks rows therefore joins only the forms that
+    /// PostgreSQL joins: a subquery alone, or under one NOT.
+    private boolean mayJoin(Expr condition) {
+        var query = level.scope.query;
+        boolean isRechecked =
+                !query.rowMarks.isEmpty()
+                        || (query.command != Query.Command.SELECT
+                                && query.command != Query.Command.INSERT);
+        var bare =
+                condition instanceof Expr.Bool e && e.kind() == Expr.BoolKind.NOT
+                        ? e.arguments().getFirst()
+                        : condition;
+        return !isRechecked || bare instanceof Expr.SubLink;
     }
 
     /// Looks through NOT, `= true`, IS FALSE and their like, which query builders write.
