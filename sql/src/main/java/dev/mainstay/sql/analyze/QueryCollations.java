@@ -73,6 +73,7 @@ final class QueryCollations {
             return results;
         }
         QueryTree.eachSubquery(query, subquery -> below(subquery).bind());
+        query.ctes.stream().filter(Query.Cte::isRecursive).forEach(this::checkRecursion);
         if (query.setOperation != null) {
             var operation = bind(query.setOperation);
             query.setOperation = operation.tree();
@@ -289,20 +290,21 @@ final class QueryCollations {
     private List<DerivedCollation> columns(RangeEntry.CteReference reference) {
         var cte =
                 query.ctes.stream().filter(one -> one.name().equals(reference.name())).findFirst();
-        var level = below(cte.orElseThrow().query());
-        if (!(cte.orElseThrow().isRecursive()
-                && level.query.setOperation instanceof Query.SetOperation.Node union)) {
-            return level.bind();
-        }
-        var first = level.bind(union.left()).columns();
-        if (!reference.isSelf()) {
-            checkRecursion(reference.name(), first, level.bind());
-        }
-        return first;
+        return columns(cte.orElseThrow());
     }
 
-    private void checkRecursion(
-            String name, List<DerivedCollation> first, List<DerivedCollation> all) {
+    /// A recursive query has the collations of its non-recursive term.
+    private List<DerivedCollation> columns(Query.Cte cte) {
+        var level = below(cte.query());
+        return cte.isRecursive()
+                        && cte.query().setOperation instanceof Query.SetOperation.Node union
+                ? level.bind(union.left()).columns()
+                : level.bind();
+    }
+
+    private void checkRecursion(Query.Cte cte) {
+        var first = columns(cte);
+        var all = below(cte.query()).bind();
         for (int i = 0; i < Math.min(first.size(), all.size()); i++) {
             int own = first.get(i).usable();
             int overall = all.get(i).usable();
@@ -314,7 +316,7 @@ final class QueryCollations {
                                 ("recursive query \"%s\" column %d has collation \"%s\" in"
                                      + " non-recursive term but collation \"%s\" overall")
                                         .formatted(
-                                                name,
+                                                cte.name(),
                                                 i + 1,
                                                 collations.get(own).name(),
                                                 overall == 0

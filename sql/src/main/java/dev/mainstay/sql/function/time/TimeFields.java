@@ -106,7 +106,10 @@ final class TimeFields {
         var unit = TimeUnits.of(name, type);
         boolean isOffset = unit == Unit.ZONE || unit == Unit.ZONE_HOUR || unit == Unit.ZONE_MINUTE;
         boolean isKnown =
-                isOffset ? zone != null : TimeUnits.isOfTime(unit) || TimeUnits.isOfDate(unit);
+                isOffset
+                        ? zone != null || !Timestamps.isFinite(timestamp)
+                        : TimeUnits.isOfTime(unit) || TimeUnits.isOfDate(unit);
+
         if (!isKnown && unit != Unit.EPOCH) {
             throw TimeUnits.unsupported(name, type);
         }
