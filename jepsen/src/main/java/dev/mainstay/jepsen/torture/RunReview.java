@@ -21,7 +21,9 @@ import java.util.concurrent.TimeUnit;
 /// Checks a run's folder, renders its report and prints a summary. Runs on its caller's thread.
 final class RunReview {
 
-    private static final int ANOMALIES_SHOWN = 10;
+    /// The limit is for each verdict, so that the consequences of a failure cannot hide its cause.
+    private static final int ANOMALIES_SHOWN = 3;
+
     private static final int LINES_SHOWN = 12;
 
     private final Path folder;
@@ -110,12 +112,14 @@ final class RunReview {
     }
 
     private void tell(List<ScopedVerdict> judgements) {
-        int told = 0;
+
         for (var judgement : judgements) {
             var verdict = judgement.verdict();
             out.printf(
                     "%-8s %s%n", verdict.outcome().name().toLowerCase(Locale.ROOT), judgement.id());
+            int told = 0;
             for (var anomaly : verdict.anomalies()) {
+
                 if (told++ < ANOMALIES_SHOWN) {
                     out.println("  " + anomaly.name() + ":");
                     anomaly.explanation()
@@ -124,9 +128,9 @@ final class RunReview {
                             .forEach(line -> out.println("    " + line));
                 }
             }
-        }
-        if (told > ANOMALIES_SHOWN) {
-            out.printf("and %d more anomalies%n", told - ANOMALIES_SHOWN);
+            if (told > ANOMALIES_SHOWN) {
+                out.printf("  and %d more anomalies%n", told - ANOMALIES_SHOWN);
+            }
         }
     }
 }
