@@ -162,8 +162,42 @@ final class ScheduleComparison {
             earlierChoice = Optional.of(Accepted.CATALOG_OF_SNAPSHOT);
         }
         var verdict = differing.isEmpty() ? Accepted.EQUAL : judge(differing, expected, actual);
+        if (verdict instanceof Finding && mayDiffer() && !isBroken(actual)) {
+            var reason = explainWaitOfPostgres(differing, reference, actual);
+            verdict = reason.isPresent() ? reason.get() : verdict;
+        }
         actual.forEach(history::answered);
         return verdict;
+    }
+
+    /// Asks PostgreSQL why a session waits that has its answer from Mainstay. The schedule cannot
+    /// go on afterwards.
+    private Optional<Accepted> explainWaitOfPostgres(
+            Set<Character> differing,
+            ScheduleSessions reference,
+            Map<Character, StepOutcome> actual)
+            throws IOException {
+        if (!differing.stream().allMatch(reference::isWaiting)) {
+            return Optional.empty();
+        }
+        for (char session : differing) {
+            if (outcomeOf(session, actual).isError("40P01")) {
+                return failedWith("40P01", reference.rollBackIdleSessions()).isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(Accepted.EARLIER_DEADLOCK);
+            }
+            if (latestStep(session).text().matches(".*for key share (nowait|skip locked).*")
+                    && !latestStep(session).text().matches(".*(update|delete) .*")
+                    && reference.waitsForTransaction(session)) {
+                return Optional.of(Accepted.KEY_SHARE_DOES_NOT_WAIT);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isBroken(Map<Character, StepOutcome> outcomes) {
+        return outcomes.containsValue(StepOutcome.HANGS)
+                || !failedWith("XX000", outcomes).isEmpty();
     }
 
     /// Sends PostgreSQL the delayed steps that Mainstay has just answered.
@@ -216,10 +250,9 @@ final class ScheduleComparison {
         if (mayDiffer() && !failedWith("XX000", expected).isEmpty()) {
             return Accepted.POSTGRES_FAILED;
         }
-        var isBroken =
-                actual.containsValue(StepOutcome.HANGS) || !failedWith("XX000", actual).isEmpty();
+
         var reason =
-                isBroken || !mayDiffer()
+                isBroken(actual) || !mayDiffer()
                         ? Optional.<Accepted>empty()
                         : reasonToAccept(differing, expected, actual);
         if (reason.isPresent()) {

@@ -108,6 +108,24 @@ final class ScheduleSessions implements AutoCloseable {
         return outcomes;
     }
 
+    /// Rolls back the sessions that do not wait, and returns the outcomes that follow on
+    /// PostgreSQL.
+    Map<Character, StepOutcome> rollBackIdleSessions() throws IOException {
+        for (char name : sessions.keySet()) {
+            if (!isWaiting(name)) {
+                start(ScheduleStep.of(name, "rollback"));
+            }
+        }
+        return settleExactly();
+    }
+
+    /// Returns whether PostgreSQL shows the wait for a row, and not for a table or an advisory
+    /// lock.
+    boolean waitsForTransaction(char name) throws IOException {
+        return askMonitor(name, "select locktype from pg_locks where pid = %d and not granted")
+                .contains("transactionid");
+    }
+
     /// Gives the running steps a moment, and returns whether any of them still runs.
     private boolean collectAnswers(Map<Character, StepOutcome> outcomes) {
         CompletableFuture.allOf(running.values().toArray(CompletableFuture<?>[]::new))

@@ -12,6 +12,13 @@ sealed interface ScheduleVerdict {
         OTHER_TIMING,
         /// Both servers found the deadlock, and chose different victims.
         OTHER_DEADLOCK_VICTIM,
+        /// PostgreSQL waits for the sharers of a row one at a time, so it finds a deadlock with the
+        /// second only when the first has ended.
+        EARLIER_DEADLOCK,
+        /// PostgreSQL's FOR KEY SHARE waits for a lock on an uncommitted version of the row, even
+        /// with NOWAIT or SKIP LOCKED.
+        KEY_SHARE_DOES_NOT_WAIT,
+
         /// Two waiting sessions were woken together, and either may go first.
         ORDER_OF_WAITERS,
         /// A statement was stopped between locks that it may take in any order.
