@@ -52,7 +52,8 @@ public final class Key implements Comparable<Key> {
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(bytes);
+        // Arrays.hashCode would give many neighbouring integer keys the same hash.
+        return Long.hashCode(Hash64.of(0, bytes));
     }
 
     @Override

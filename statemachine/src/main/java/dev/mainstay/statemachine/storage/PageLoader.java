@@ -23,7 +23,7 @@ final class PageLoader {
     private static final int SKIPS_MAX = 64;
 
     /// The keys of a SQL table or index have so many first bytes in common.
-    private static final int PREFIX_BYTES = 5;
+    static final int PREFIX_BYTES = 5;
 
     private PageLoader() {}
 

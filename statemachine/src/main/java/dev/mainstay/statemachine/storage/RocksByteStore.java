@@ -308,7 +308,11 @@ public final class RocksByteStore implements ByteStore {
                 } else {
                     points.clear();
                 }
+                if (value != null) {
+                    database.lastKeys.put(first);
+                }
                 if (hasRanges) {
+
                     cache.invalidate(first, last);
                     if (value != null) {
                         gaps.cut(first, last);
@@ -322,9 +326,12 @@ public final class RocksByteStore implements ByteStore {
                 gaps.cut(sorted.rows().firstKey(), sorted.rows().lastKey());
                 cache.invalidate(sorted.rows().firstKey(), sorted.rows().lastKey());
                 points.clear();
+                database.lastKeys.clear();
                 writeWithSorted(batch, sorted);
             }
             points.endBatch();
+            database.lastKeys.search(newest, points.batches());
+
         } finally {
             gaps.writeLock.unlock();
         }

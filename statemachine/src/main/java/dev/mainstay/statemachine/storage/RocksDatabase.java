@@ -37,6 +37,8 @@ final class RocksDatabase {
     final EmptyRanges emptyRanges = new EmptyRanges();
     final RowCache rowCache;
     final PointCache pointCache = new PointCache();
+    final LastKeys lastKeys = new LastKeys();
+
     final ParallelReads parallelReads = new ParallelReads();
     final CompactionErrors compactionErrors = new CompactionErrors();
 

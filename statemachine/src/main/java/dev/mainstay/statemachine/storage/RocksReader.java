@@ -43,7 +43,11 @@ record RocksReader(
             if (family != ColumnFamily.CURRENT) {
                 return read(family, key);
             }
+            if (database.lastKeys.isAbsent(key, batches)) {
+                return null;
+            }
             var page = cachedRows(key);
+
             if (page != null) {
                 return page.get(key);
             }
@@ -90,9 +94,21 @@ record RocksReader(
         lifetime.enter();
         try {
             var cache = database.pointCache;
-            return family == ColumnFamily.CURRENT && snapshot == null
-                    ? cache.get(key, cache.batches(), _ -> readFromMemory(family, key))
-                    : readFromMemory(family, key);
+            if (family != ColumnFamily.CURRENT || snapshot != null) {
+                return readFromMemory(family, key);
+            }
+            long batches = cache.batches();
+            var found =
+                    database.lastKeys.isAbsent(key, batches)
+                            ? new Peeked(null)
+                            : cache.get(key, batches, _ -> readFromMemory(family, key));
+            if (found != null) {
+                // While it reads ahead, a follower may make no other reads that could end that
+                // state.
+                database.waits.add(0);
+            }
+            return found;
+
         } finally {
             lifetime.leave();
         }

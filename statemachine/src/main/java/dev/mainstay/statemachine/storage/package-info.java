@@ -9,6 +9,7 @@
 ///   [CompactionErrors], [CompactionDebt].
 /// - Scans over tombstones: [EmptyRanges], [SkippingCursor].
 /// - Rows on the heap: [RowCache], [PackedRows], [CachingCursor].
+/// - Reads by key: [PointCache], [LastKeys].
 /// - Many keys in order: [AscendingLookup].
 /// - Read-ahead: [DiskWaits], [ParallelReads].
 /// - In memory, for tests: [MemoryByteStore], [MemoryState], [MemoryImage], [SortedBytes].
