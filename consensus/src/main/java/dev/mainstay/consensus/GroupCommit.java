@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// An entry costs about the same whatever it carries, and under load that cost limits throughput.
 /// So the thread waits until as many commands are queued as the last entry carried. It sends fewer
-/// when nothing is in flight and no command has arrived for a moment, and after 5 ms in any case,
-/// so that entries are pipelined to distant members. A single client never waits, and batches grow
-/// with the load.
+/// when nothing is in flight and no command has arrived for a moment, and after 5 or 10 ms in any
+/// case, so that entries are pipelined to distant members. A single client never waits, and batches
+/// grow with the load.
 ///
 /// - Commands enter the log in queue order, because one thread appends and each append returns only
 ///   when the entry has its index. Within an entry, the commands of [#proposeEarly] come first.
@@ -49,6 +49,12 @@ public final class GroupCommit implements AutoCloseable {
     public static final int WINDOW = 4;
 
     private static final long GATHER_NANOS_MAX = 5_000_000;
+
+    /// After an entry with so many commands the thread may wait longer. On a busy machine their
+    /// clients need that time to come back, and entries would otherwise stay small.
+    private static final int BUSY_COMMANDS_MIN = 8;
+
+    private static final long BUSY_GATHER_NANOS_MAX = 10_000_000;
 
     /// How long to wait for the next command of a client that has just received its response.
     private static final long RETURN_NANOS_MAX = 1_000_000;
@@ -236,7 +242,12 @@ public final class GroupCommit implements AutoCloseable {
     private void gather() throws InterruptedException {
         lock.lock();
         try {
-            long end = System.nanoTime() + GATHER_NANOS_MAX;
+            long end =
+                    System.nanoTime()
+                            + (carried < BUSY_COMMANDS_MIN
+                                    ? GATHER_NANOS_MAX
+                                    : BUSY_GATHER_NANOS_MAX);
+
             int seen = 0;
             while (queue.size() < carried && queueBytes < BATCH_BYTES_MAX && !isClosed) {
                 boolean isAnyInFlight = !inFlight.isEmpty();
