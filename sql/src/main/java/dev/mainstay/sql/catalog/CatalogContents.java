@@ -6,7 +6,6 @@ import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -32,16 +31,6 @@ final class CatalogContents {
             int order = Integer.compare(number, other.number);
             order = order != 0 ? order : name.compareTo(other.name);
             return order != 0 ? order : object.compareTo(other.object);
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Listed listed && compareTo(listed) == 0;
-        }
-
-        @Override
-        public int hashCode() {
-            return Objects.hash(number, name, PersistentMap.hash(object));
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.statemachine.mvcc.Key;
 import java.util.AbstractCollection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -61,18 +60,9 @@ final class PersistentMap<K extends Comparable<K>, V> {
         return new PersistentMap<>(with(root, key, priority(key), value), grown);
     }
 
-    /// Hashes a key with FNV-1a. [Key#hashCode] is the same for many keys that hold small numbers.
-    static int hash(Key key) {
-        int hash = 0x811C9DC5;
-        for (byte part : key.bytes()) {
-            hash = (hash ^ part) * 0x01000193;
-        }
-        return hash;
-    }
-
     /// Spreads a hash code with the finalizer of MurmurHash3.
     private static int priority(Object key) {
-        int hash = key instanceof Key bytes ? hash(bytes) : key.hashCode();
+        int hash = key.hashCode();
         hash = (hash ^ hash >>> 16) * 0x85EBCA6B;
         hash = (hash ^ hash >>> 13) * 0xC2B2AE35;
         return hash ^ hash >>> 16;
