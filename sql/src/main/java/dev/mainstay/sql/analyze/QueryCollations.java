@@ -162,7 +162,7 @@ final class QueryCollations {
     private BoundOperation bind(Query.SetOperation operation) {
         if (!(operation instanceof Query.SetOperation.Node node)) {
             var operand = (RangeEntry.Subquery) query.range.get(leftmost(operation) - 1);
-            return new BoundOperation(operation, below(operand.query()).bind());
+            return new BoundOperation(operation, below(operand.query()).bindOperand());
         }
         var left = bind(node.left());
         var right = bind(node.right());
@@ -186,6 +186,22 @@ final class QueryCollations {
                         node.typmods(),
                         groups),
                 columns);
+    }
+
+    /// Binds an operand of a set operation; see [Query#wrappedColumns].
+    private List<DerivedCollation> bindOperand() {
+        var columns = new ArrayList<>(bind());
+        if (query.wrappedColumns > 0) {
+            var written =
+                    below(((RangeEntry.Subquery) query.range.getFirst()).query()).bindOperand();
+            for (int i = 0; i < query.wrappedColumns; i++) {
+                var own = written.get(i);
+                if (own.strength().compareTo(DerivedCollation.Strength.IMPLICIT) > 0) {
+                    columns.set(i, own.withType(columns.get(i).type()));
+                }
+            }
+        }
+        return columns;
     }
 
     /// Merges the collations of values that become one column of this type.

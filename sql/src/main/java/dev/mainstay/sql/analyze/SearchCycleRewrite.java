@@ -172,6 +172,8 @@ final class SearchCycleRewrite {
         var outer = new Query();
         var inner = shape(query, alias);
         outer.range.add(inner);
+        outer.wrappedColumns = width;
+
         outer.from.add(new FromItem.Entry(1));
         for (int i = 0; i < width; i++) {
             outer.targets.add(

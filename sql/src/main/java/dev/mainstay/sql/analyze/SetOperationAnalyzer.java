@@ -313,6 +313,7 @@ final class SetOperationAnalyzer {
                             0,
                             0));
         }
+        outer.query.wrappedColumns = item.names().size();
         return outer.query;
     }
 }

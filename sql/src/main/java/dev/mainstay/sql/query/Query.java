@@ -83,6 +83,10 @@ public final class Query {
     public boolean hasSetReturning;
     public boolean hasSubLinks;
 
+    /// If the analyzer has put this query around an operand of a set operation, the number of that
+    /// operand's columns. They come first, and keep an explicit collation or a conflict.
+    public int wrappedColumns;
+
     /// The index of the range table entry that the statement writes, or 0.
     public int resultEntry;
 
