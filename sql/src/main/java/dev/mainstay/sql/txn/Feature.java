@@ -94,7 +94,7 @@ public enum Feature {
 
     /// The newest format that this build reads. A new feature takes this number until a build with
     /// it is released; the first feature after a release raises it.
-    public static final int NEWEST_FORMAT = 3;
+    public static final int NEWEST_FORMAT = 4;
 
     private final int format;
     private final String description;
