@@ -38,9 +38,16 @@ import dev.mainstay.server.transport.NodeThreads;
 import dev.mainstay.server.trust.AuthorityReplication;
 import dev.mainstay.server.trust.ConfiguredTls;
 import dev.mainstay.server.trust.SharedRevocations;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.HealthStatusManager;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -50,9 +57,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// One running node: creates and wires its parts, starts them in order, schedules their background
 /// work, and stops them in reverse.
@@ -147,6 +151,9 @@ public final class Node implements AutoCloseable {
                 Runtime.getRuntime().maxMemory() >> 20,
                 config.storage().blockCacheBytes() >> 20,
                 config.storage().writeBufferBytes() >> 20);
+        if (Thresholds.areTiny()) {
+            LOG.warn("runs with -D{}=tiny, which is slow and only for tests", Thresholds.PROPERTY);
+        }
         var node = new Node(config, identity, restart);
         node.core.log.beforeTransfer(node.sql::holdBack);
         LOG.info(

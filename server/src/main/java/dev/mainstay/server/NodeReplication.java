@@ -35,20 +35,24 @@ import dev.mainstay.server.transport.NodeThreads;
 import dev.mainstay.server.trust.ExposureCheck;
 import dev.mainstay.server.trust.RaftTls;
 import dev.mainstay.statemachine.feed.ChangeFeed;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import io.grpc.ServerServiceDefinition;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /// The replicated core of a node: its state, its log, the gateway above them, and its links to
 /// other nodes. The protocols are built on these parts.
 final class NodeReplication {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeReplication.class);
-    private static final long FEED_BYTES_MAX = 16L << 20;
+    private static final long FEED_BYTES_MAX = Thresholds.of(16L << 20, 4 << 10);
 
     final NodeConfig config;
     final Identity identity;

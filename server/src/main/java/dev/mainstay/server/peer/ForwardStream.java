@@ -1,6 +1,7 @@
 package dev.mainstay.server.peer;
 
 import com.google.protobuf.UnsafeByteOperations;
+
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.consensus.ProposalFailure.Reason;
@@ -8,15 +9,19 @@ import dev.mainstay.consensus.ProposalFailure.Refused;
 import dev.mainstay.consensus.ProposalFailure.Unknown;
 import dev.mainstay.server.gateway.PendingCommand;
 import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /// Forwards commands to one leader over one stream, batching those that wait into one message.
 ///
@@ -25,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// touches the fields, unless they say otherwise.
 final class ForwardStream implements ClientResponseObserver<ForwardRequest, ForwardResponse> {
 
-    private static final int MESSAGE_COMMANDS_MAX = 512;
+    private static final int MESSAGE_COMMANDS_MAX = Thresholds.of(512, 2);
     private static final long MESSAGE_BYTES_MAX = 2L << 20;
 
     /// Below these sizes, finished commands are not worth sweeping out.

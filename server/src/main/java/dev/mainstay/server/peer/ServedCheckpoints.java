@@ -1,11 +1,15 @@
 package dev.mainstay.server.peer;
 
 import com.google.protobuf.UnsafeByteOperations;
+
 import dev.mainstay.consensus.LogHolds;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.statemachine.Store;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -30,7 +34,7 @@ public final class ServedCheckpoints {
     /// How long a checkpoint is kept after the last request.
     public static final Duration KEPT = Duration.ofSeconds(60);
 
-    private static final int CHUNK_BYTES = 1 << 18;
+    private static final int CHUNK_BYTES = Thresholds.of(1 << 18, 1 << 10);
 
     private record Served(OpenCheckpointResponse contents, Path directory) {}
 

@@ -5,15 +5,18 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.SubscriptionSession;
 import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.SubscriptionStore;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Applies the replication stream, like `LogicalRepApplyLoop` in PostgreSQL's `worker.c`.
 ///
@@ -26,7 +29,7 @@ final class ApplyLoop {
 
     /// A batch ends at the first commit after this many bytes of messages, or after this time.
     /// Local writers wait for its locks, and readers for its rows.
-    private static final int BATCH_BYTES = 1 << 20;
+    private static final int BATCH_BYTES = Thresholds.of(1 << 20, 200);
 
     private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 

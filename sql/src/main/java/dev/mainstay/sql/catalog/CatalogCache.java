@@ -3,11 +3,14 @@ package dev.mainstay.sql.catalog;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Caches the committed catalog of one database. All sessions share the newest snapshot, which is
 /// reloaded only when a transaction sees another epoch. Thread-safe.
@@ -15,7 +18,7 @@ final class CatalogCache {
 
     /// The most changes that are followed one by one. A database that nobody uses falls behind by
     /// the DDL of all others.
-    private static final int FOLLOWED_MAX = 1_000;
+    private static final int FOLLOWED_MAX = Thresholds.of(1_000, 2);
 
     /// The revision of a stored key.
     private record Stored(Key key, long revision) {}

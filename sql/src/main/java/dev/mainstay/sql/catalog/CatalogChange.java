@@ -3,12 +3,15 @@ package dev.mainstay.sql.catalog;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// One write of a catalog object in an open transaction. Following `previous` leads through the
 /// transaction's earlier changes, without those that were rolled back.
@@ -19,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// build wrote it.
 final class CatalogChange {
 
-    private static final int LISTED_MAX = 512;
+    private static final int LISTED_MAX = Thresholds.of(512, 4);
     private static final byte[] NO_LIST = {};
 
     /// Unique on this node.

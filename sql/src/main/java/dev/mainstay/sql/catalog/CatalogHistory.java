@@ -2,6 +2,8 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -16,7 +18,7 @@ public final class CatalogHistory {
     private static final int KEPT = 8;
 
     /// Older catalogs are dropped beyond this size. A reader needs the two around a change at once.
-    private static final long BYTES_MAX = 32 << 20;
+    private static final long BYTES_MAX = Thresholds.of(32 << 20, 0);
 
     private static final int KEPT_MIN = 2;
 

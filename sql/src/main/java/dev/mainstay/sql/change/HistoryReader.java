@@ -6,15 +6,18 @@ import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
-import java.util.function.Function;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.function.Function;
 
 /// Walks the changed keys of committed transactions in commit order, in batches of bounded size.
 /// Each batch may use another view, and may end within a transaction. Not thread-safe.
 public final class HistoryReader {
 
     /// The size of one batch.
-    static final long BATCH_BYTES = 1 << 20;
+    static final long BATCH_BYTES = Thresholds.of(1 << 20, 200);
 
     /// What each key counts against a batch, even if it yields nothing.
     private static final long KEY_BYTES = 20;

@@ -3,19 +3,21 @@ package dev.mainstay.sql.copy;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import java.util.Arrays;
 
 /// Splits text and CSV data into lines of one row each. Escaped newlines and newlines inside quotes
 /// are part of the data. The marker `\.` ends the data.
 final class LineReader {
 
-    private static final int INITIAL = 64 << 10;
+    private static final int INITIAL = Thresholds.of(64 << 10, 16);
 
     /// PostgreSQL's limit.
     private static final int LINE_MAX = 1 << 30;
 
     /// A larger buffer grows by a quarter at a time, and serves only one line.
-    private static final int LARGE = 4 << 20;
+    private static final int LARGE = Thresholds.of(4 << 20, 2 << 10);
 
     /// How much of a large line stays for error messages.
     static final int HEAD = 1 << 10;

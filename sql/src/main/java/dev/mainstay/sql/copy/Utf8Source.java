@@ -1,5 +1,7 @@
 package dev.mainstay.sql.copy;
 
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
@@ -10,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 /// the second byte of a character may look like a backslash or a delimiter.
 final class Utf8Source implements CopySource {
 
-    private static final int BLOCK = 8 << 10;
+    private static final int BLOCK = Thresholds.of(8 << 10, 16);
 
     private final CopySource source;
     private final CharsetDecoder decoder;

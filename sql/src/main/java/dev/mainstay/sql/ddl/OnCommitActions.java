@@ -7,6 +7,8 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.system.ObjectDependencies;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +17,7 @@ import java.util.Map;
 /// ON COMMIT DELETE ROWS and ON COMMIT DROP of temporary tables.
 final class OnCommitActions {
 
-    private static final int FEW = 1_000;
+    private static final int FEW = Thresholds.of(1_000, 1);
 
     private final DdlStatement ddl;
     private final Map<Integer, Boolean> actions;

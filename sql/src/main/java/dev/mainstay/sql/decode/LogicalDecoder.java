@@ -12,12 +12,15 @@ import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Reads the transactions after a logical slot's position, and returns them as the messages of the
 /// slot's output plugin. Only what this node has applied is read, so all of it is on the disks of a
@@ -27,7 +30,7 @@ public final class LogicalDecoder implements AutoCloseable {
     private static final Set<String> PLUGINS = Set.of("pgoutput", "test_decoding");
 
     /// A transaction's keys spill beyond this size, even if `logical_decoding_work_mem` is higher.
-    private static final long HEAP_BYTES_MAX = 16 << 20;
+    private static final long HEAP_BYTES_MAX = Thresholds.of(16 << 20, 600);
 
     private final Source source;
     private final StoredSlot slot;

@@ -3,6 +3,8 @@ package dev.mainstay.sql.decode;
 import dev.mainstay.sql.copy.ByteSlices;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +31,7 @@ public final class MessageQueue {
     /// Smaller xids have special meanings in PostgreSQL.
     private static final int FIRST_XID = 3;
 
-    private static final long BATCH_BYTES = 1 << 20;
+    private static final long BATCH_BYTES = Thresholds.of(1 << 20, 200);
 
     /// What each row and message counts against a batch, besides its bytes.
     private static final long OVERHEAD = 100;

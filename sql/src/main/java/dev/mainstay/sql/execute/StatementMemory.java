@@ -3,6 +3,7 @@ package dev.mainstay.sql.execute;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.GrowthCheck;
+import dev.mainstay.statemachine.tuning.Thresholds;
 
 /// The heap budget of one statement. A step that sorts or hashes keeps [#work] bytes and spills the
 /// rest to files. State that cannot spill is reserved here, up to a ceiling for the whole
@@ -18,7 +19,7 @@ public final class StatementMemory {
     /// @param work in bytes, as `work_mem`
     /// @param ceiling in bytes, for the whole statement
     public StatementMemory(long work, long ceiling) {
-        this.work = work;
+        this.work = Thresholds.of(work, Math.min(work, 300));
         this.ceiling = ceiling;
     }
 

@@ -9,12 +9,15 @@ import dev.mainstay.sql.spill.SpillCursor;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.KeyCursor;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// Runs a [TokenQuery] over the entries of an index, and returns the rows' keys in ascending order,
 /// each once. Belongs to one thread.
@@ -26,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class TokenSearch {
 
     /// The most tokens that one node reads side by side.
-    private static final int CURSORS_MAX = 64;
+    private static final int CURSORS_MAX = Thresholds.of(64, 3);
 
     /// Opening a cursor costs about as much as so many steps.
     private static final int STEPS_PER_SEEK = 8;
@@ -34,7 +37,7 @@ public final class TokenSearch {
     /// A span is worth reading up to this multiple of the rows that would be fetched without it.
     private static final int ENTRIES_PER_FETCH = 3;
 
-    private static final int FIRST_COUNT_LIMIT = 32;
+    private static final int FIRST_COUNT_LIMIT = Thresholds.of(32, 2);
     private static final byte[] FIRST = {};
 
     private final Entries entries;

@@ -15,6 +15,10 @@ import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.ValueLimit;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -24,12 +28,11 @@ import java.util.NoSuchElementException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// Reads the large objects of one database in one state: a snapshot, the newest state, or the past.
 /// It keeps no cursor open between two calls, so it needs no closing, and its caller may write.
 public final class LargeObjectReader {
-    private static final int BATCH = 256;
+    private static final int BATCH = Thresholds.of(256, 2);
 
     /// Opens a cursor over a range of the state, and closes it after `work`.
     @FunctionalInterface

@@ -1,9 +1,12 @@
 package dev.mainstay.sql.memory;
 
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import org.jspecify.annotations.Nullable;
 
 /// A shared limit in bytes for cached values that have many owners, such as the versions of the
 /// catalog. A value is freed with its owner, or evicted earlier when newer values need the space.
@@ -12,7 +15,7 @@ public final class CacheBudget {
 
     /// The budget for values derived from the catalog.
     public static final CacheBudget OF_CATALOGS =
-            new CacheBudget(Runtime.getRuntime().maxMemory() / 8);
+            new CacheBudget(Thresholds.of(Runtime.getRuntime().maxMemory() / 8, 256 << 10));
 
     private static final int CHARGE_BYTES = 96;
 

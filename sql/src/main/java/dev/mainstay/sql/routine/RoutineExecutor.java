@@ -21,6 +21,10 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.time.DateTimeKeywords;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -30,14 +34,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Runs user-defined functions, procedures, trigger functions and DO blocks, and caches their
 /// compiled bodies. It belongs to one session.
 public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
 
-    private static final int KEPT = 500;
-    private static final int SITES_KEPT = 100;
+    private static final int KEPT = Thresholds.of(500, 2);
+    private static final int SITES_KEPT = Thresholds.of(100, 2);
 
     /// The memory budget for routines that return no set, and so reserve nothing.
     private static final StatementMemory UNUSED = new StatementMemory(0, Long.MAX_VALUE);

@@ -23,6 +23,8 @@ import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.setting.ClientEncodings;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,7 +32,7 @@ import java.util.List;
 final class CopyCommand {
 
     /// A load of more bytes than this tries [FreshTable].
-    private static final int MUCH = 4 << 20;
+    private static final int MUCH = Thresholds.of(4 << 20, 16);
 
     private final SessionContext context;
 

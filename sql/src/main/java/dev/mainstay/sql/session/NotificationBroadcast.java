@@ -5,6 +5,10 @@ import dev.mainstay.statemachine.feed.CompactedException;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.feed.FeedCursor;
 import dev.mainstay.statemachine.feed.RevisionChanges;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -12,14 +16,13 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
 /// Delivers notifications to the listeners on all nodes, in commit order. A transaction writes its
 /// notifications under [CatalogKeys#messages], and every node finds them in its feed of committed
 /// changes. Thread-safe.
 final class NotificationBroadcast implements Feed.Listener, AutoCloseable {
 
-    private static final long BATCH_BYTES = 1 << 20;
+    private static final long BATCH_BYTES = Thresholds.of(1 << 20, 200);
 
     private final Feed feed;
     private final NotificationHub hub = new NotificationHub();

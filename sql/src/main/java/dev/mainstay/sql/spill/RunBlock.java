@@ -1,5 +1,7 @@
 package dev.mainstay.sql.spill;
 
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -12,7 +14,7 @@ import java.util.Arrays;
 final class RunBlock {
 
     /// A longer value lies outside the blocks, so that a search does not read it.
-    static final int INLINE_MAX = 1 << 10;
+    static final int INLINE_MAX = Thresholds.of(1 << 10, 32);
 
     /// The numbers of an entry, in their order.
     enum Field {

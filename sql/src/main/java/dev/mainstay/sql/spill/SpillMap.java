@@ -1,6 +1,10 @@
 package dev.mainstay.sql.spill;
 
 import dev.mainstay.sql.memory.WorkArea;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -11,7 +15,6 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// A sorted map from byte keys to all their versions, of any size. Not thread-safe.
 ///
@@ -29,7 +32,7 @@ public final class SpillMap implements AutoCloseable {
     /// What [#findTag] returns if no version passes the test.
     public static final long NO_TAG = -1;
 
-    private static final int FAN_IN = 8;
+    private static final int FAN_IN = Thresholds.of(8, 3);
 
     /// The heap bytes of a version, beside those of its key and value.
     private static final long OVERHEAD = 120;

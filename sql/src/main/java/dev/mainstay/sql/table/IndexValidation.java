@@ -11,6 +11,10 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteCursor;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Corrects an index that was built from a snapshot while its table's writers went on, like
 /// PostgreSQL's `validate_index`. It begins when all writers maintain the index ([InvalidIndex]).
@@ -31,9 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// these transactions, on one thread.
 public final class IndexValidation implements AutoCloseable {
 
-    private static final int BATCH = 500;
+    private static final int BATCH = Thresholds.of(500, 2);
 
-    private static final int BATCH_BYTES = 1 << 20;
+    private static final int BATCH_BYTES = Thresholds.of(1 << 20, 200);
 
     /// An entry that was wrong in the second snapshot.
     ///

@@ -3,6 +3,8 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,8 +25,8 @@ final class KeySorter implements AutoCloseable {
     /// The memory of the arrays that sort one entry.
     private static final int SORT_BYTES = 24;
 
-    private static final int BLOCK_BYTES = 1 << 16;
-    private static final int BLOCK_BYTES_MIN = 1 << 12;
+    private static final int BLOCK_BYTES = Thresholds.of(1 << 16, 64);
+    private static final int BLOCK_BYTES_MIN = Thresholds.of(1 << 12, 16);
 
     private final long memory;
     private final TempFile file = TempFile.ofSession();

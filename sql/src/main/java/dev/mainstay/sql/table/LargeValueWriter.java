@@ -9,15 +9,18 @@ import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.ValueIdentity;
 import dev.mainstay.sql.type.ValueLimit;
-import java.util.Arrays;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
 
 /// Encodes the rows of one table, and writes and deletes the chunks of their [LargeValue]s.
 /// PostgreSQL's counterpart is `heaptoast.c`. Belongs to one statement's thread.
 final class LargeValueWriter implements LargeValueSink {
 
     /// A chunk is this many times as large as a row may be.
-    private static final int ROWS_OF_CHUNK = 8;
+    private static final int ROWS_OF_CHUNK = Thresholds.of(8, 40);
 
     private final TableLayout layout;
     private final Transaction transaction;

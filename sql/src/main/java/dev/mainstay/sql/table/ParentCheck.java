@@ -13,17 +13,20 @@ import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Checks that the row a foreign key refers to exists, and locks it against deletion until the
 /// transaction ends. PostgreSQL's counterpart is `RI_FKey_check`.
 final class ParentCheck {
 
-    private static final int KNOWN_MAX = 100_000;
+    private static final int KNOWN_MAX = Thresholds.of(100_000, 2);
 
     private final Execution execution;
     private final ForeignKeyChecks keys;

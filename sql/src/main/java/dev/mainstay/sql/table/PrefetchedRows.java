@@ -4,14 +4,17 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.ValueSize;
-import java.util.ArrayDeque;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
 
 /// The input of UPDATE and DELETE. When each lock costs a message to another node, it reads rows
 /// ahead and waits for their locks together.
 final class PrefetchedRows {
 
-    private static final int COUNT = 200;
+    private static final int COUNT = Thresholds.of(200, 3);
     private static final long BYTES_MAX = 4 << 20;
 
     private final Rows input;

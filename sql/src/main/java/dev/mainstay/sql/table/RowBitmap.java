@@ -1,6 +1,8 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import java.util.BitSet;
 import java.util.Objects;
 
@@ -9,8 +11,8 @@ import java.util.Objects;
 final class RowBitmap {
 
     private static final int BITS_PER_ROW = 64;
-    private static final int BITS_MIN = 1 << 14;
-    private static final int BITS_MAX = 1 << 25;
+    private static final int BITS_MIN = Thresholds.of(1 << 14, 8);
+    private static final int BITS_MAX = Thresholds.of(1 << 25, 8);
 
     private final BitSet bits;
     private final int size;

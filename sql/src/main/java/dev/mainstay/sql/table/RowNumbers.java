@@ -5,6 +5,8 @@ import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -15,7 +17,7 @@ public final class RowNumbers {
 
     private static final byte ROWS = CatalogPrefix.ROW_NUMBER_COUNTER;
 
-    private static final long FEW = 1_024;
+    private static final long FEW = Thresholds.of(1_024, 2);
     private static final long BLOCK_MAX = 1 << 20;
 
     private final TransactionManager transactions;

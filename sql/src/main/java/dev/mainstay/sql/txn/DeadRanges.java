@@ -10,12 +10,15 @@ import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongPredicate;
-import org.jspecify.annotations.Nullable;
 
 /// Key ranges whose rows have become unreachable: those of a dropped table, and those that a failed
 /// transaction had stored ahead of its commit. A marker key in the store names each range, and the
@@ -32,7 +35,7 @@ public final class DeadRanges {
     static final byte LOADING = CatalogPrefix.RANGE_BEING_LOADED;
 
     /// The most rows that one command deletes. All other writes wait while each member reads them.
-    private static final int PIECE = 5_000;
+    private static final int PIECE = Thresholds.of(5_000, 50);
 
     /// The most bytes that one command deletes.
     private static final long PIECE_BYTES = 2 << 20;

@@ -10,6 +10,10 @@ import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.SpilledLocks;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +22,6 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// What an [OwnedLocks] remembers of its locks: the modes of each key, and an undo log for
 /// savepoints. Row locks beyond a limit spill to temporary files.
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class HeldLocks {
 
     /// The most locks that the leader gets in one call.
-    private static final int PIECE = 2_048;
+    private static final int PIECE = Thresholds.of(2_048, 3);
 
     private final long heapLimit;
 

@@ -9,31 +9,34 @@ import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Replicates the writes and expectations of one large transaction ahead of its commit, as intents.
 /// `statemachine/DESIGN.md` says what becomes of them. Runs on the session's thread.
 final class IntentStaging {
     /// The most writes, and the most expectations, that are committed without intents. Each costs
     /// every member some microseconds in which it applies nothing else.
-    private static final int DIRECT_KEYS_MAX = 5_000;
+    private static final int DIRECT_KEYS_MAX = Thresholds.of(5_000, 3);
 
-    private static final long DIRECT_BYTES_MAX = 2 << 20;
+    private static final long DIRECT_BYTES_MAX = Thresholds.of(2 << 20, 400);
 
     /// The most bytes of old rows that are replaced without intents, as far as a sample shows.
     private static final long DIRECT_DISPLACED_BYTES_MAX = 8 << 20;
 
     private static final int SAMPLE_STRIDE = 16;
-    private static final int PART_KEYS_MAX = 4_000;
-    private static final long PART_BYTES = 512 << 10;
+    private static final int PART_KEYS_MAX = Thresholds.of(4_000, 16);
+    private static final long PART_BYTES = Thresholds.of(512 << 10, 2 << 10);
 
     /// The most bytes of catalog keys that wait for the commit itself.
-    private static final long KEPT_BYTES_MAX = 128 << 10;
+    private static final long KEPT_BYTES_MAX = Thresholds.of(128 << 10, 1 << 10);
 
     private static final long OVERHEAD = 16;
 

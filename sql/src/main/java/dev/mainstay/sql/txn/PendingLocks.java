@@ -2,10 +2,13 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// Pipelines row lock requests to a remote leader, so that a statement waits for a few round trips
 /// instead of one per row. Not thread-safe.
@@ -15,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class PendingLocks {
 
     /// The most requests in flight before their replies are awaited.
-    private static final int MAX = 1_000;
+    private static final int MAX = Thresholds.of(1_000, 3);
 
     /// A transaction is large after so many round trips that pipelining would have saved.
-    static final int LARGE = 64;
+    static final int LARGE = Thresholds.of(64, 1);
 
     private final Transaction transaction;
     private final ReplicatedStore store;

@@ -11,12 +11,15 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// One of the [PrivateRanges], and the rows on their way into it. Not thread-safe.
 ///
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// in the tail or in flight is neither in the buffer nor in the store.
 final class PrivateRange {
     /// The size of a command whose rows each member must look up and write one by one.
-    private static final int PIECE_BYTES = 512 << 10;
+    private static final int PIECE_BYTES = Thresholds.of(512 << 10, 400);
 
     /// The cost of such a row, beside its bytes.
     private static final int ROW_BYTES = 48;
@@ -34,7 +37,7 @@ final class PrivateRange {
     private static final int DELETED_BYTES_PER_BYTE = 16;
 
     /// The most rows of a run. Short transactions wait while a member writes them to a file.
-    private static final int RUN_ROWS = 100_000;
+    private static final int RUN_ROWS = Thresholds.of(100_000, 5);
 
     private static final byte[] NONE = {};
 

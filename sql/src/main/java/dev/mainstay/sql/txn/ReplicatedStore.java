@@ -10,10 +10,13 @@ import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// The replicated store as transactions use it. The server implements it on top of Raft, and tests
 /// in memory. Methods may block and are thread-safe. They fail with an `SqlException`: 57P03 if no
@@ -47,7 +50,7 @@ public interface ReplicatedStore {
 
     /// Returns the size above which a row's largest values are stored outside the row.
     default int rowBytesMax() {
-        return 8 << 10;
+        return Thresholds.of(8 << 10, 3);
     }
 
     /// Returns the control that pauses or delays local reads on a follower.

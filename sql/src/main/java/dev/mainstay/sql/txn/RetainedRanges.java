@@ -4,6 +4,8 @@ import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +19,7 @@ import java.util.PriorityQueue;
 public final class RetainedRanges {
 
     /// The most ranges that one commit releases.
-    private static final int BATCH = 1_000;
+    private static final int BATCH = Thresholds.of(1_000, 2);
 
     /// A survey reads all markers, so the next one waits this many times as long as it took.
     private static final int PAUSE_FACTOR = 50;

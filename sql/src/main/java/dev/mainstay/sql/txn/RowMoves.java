@@ -8,9 +8,12 @@ import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
 /// Lets a statement that waited for a row lock follow the row, as PostgreSQL follows `t_ctid`. The
 /// key alone can mislead: an UPDATE may have given the row another primary key, or the row was
@@ -29,7 +32,7 @@ public final class RowMoves {
     private static final byte[] OTHER_PARTITION = {0};
 
     /// The most markers that one command deletes.
-    private static final int PIECE = 5_000;
+    private static final int PIECE = Thresholds.of(5_000, 3);
 
     private final Transaction transaction;
     private final ReplicatedStore store;

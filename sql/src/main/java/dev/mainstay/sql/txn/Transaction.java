@@ -10,8 +10,11 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
-import java.util.Map;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
 
 /// A transaction: it reads a snapshot, buffers its writes, and commits as one log command that
 /// carries the writes and the [ReadSet]. Used by one thread, except for [#cancel].
@@ -22,12 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// [#getNewest] and [#scanNewest] see everything.
 public final class Transaction {
 
-    /// The heap bytes at which the write buffer sends rows of [PrivateRanges] ahead, and spills.
-    /// The transaction's other collections get a fraction each.
-    static final long HEAP_BYTES = 8 << 20;
-
     /// A larger buffer sends the rows of its private ranges ahead before it commits.
-    private static final long COMMAND_BYTES = 1 << 20;
+    private static final long COMMAND_BYTES = Thresholds.of(1 << 20, 200);
 
     private final ReplicatedStore store;
 

@@ -6,16 +6,23 @@ import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Begins and ends the transactions of one node, on top of a [ReplicatedStore]. Also owns what
 /// these transactions share: locks, exported snapshots and counters. Thread-safe.
 public final class TransactionManager {
+
+    /// The heap bytes at which the write buffer sends rows of [PrivateRanges] ahead, and spills.
+    /// The transaction's other collections get a fraction each.
+    static final long HEAP_BYTES = Thresholds.of(8 << 20, 600);
 
     private static final long BLOCK_MAX = 1_024;
     private static final long MOVES_PAUSE_NANOS = 30_000_000_000L;
@@ -43,10 +50,10 @@ public final class TransactionManager {
     private record Block(long next, long end, long size) {}
 
     public TransactionManager(ReplicatedStore store) {
-        this(store, Transaction.HEAP_BYTES);
+        this(store, HEAP_BYTES);
     }
 
-    /// @param heapLimit see [Transaction#HEAP_BYTES]
+    /// @param heapLimit see [#HEAP_BYTES]
     TransactionManager(ReplicatedStore store, long heapLimit) {
         this.heapLimit = heapLimit;
         this.store = store;

@@ -21,6 +21,9 @@ import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -36,7 +39,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// One node without a log: the real store in memory, to which each commit is applied at once.
 public final class MemoryReplica implements ReplicatedStore {
@@ -62,10 +64,8 @@ public final class MemoryReplica implements ReplicatedStore {
     private volatile boolean isSilent;
     private volatile boolean isSized;
 
-    /// `-DrowBytes=1` runs any test with nearly every value outside its row. Volatile: set by
-    /// tests.
-    private volatile int rowBytesMax =
-            Integer.getInteger("rowBytes", ReplicatedStore.super.rowBytesMax());
+    /// Volatile: set by tests.
+    private volatile int rowBytesMax = ReplicatedStore.super.rowBytesMax();
 
     /// Volatile: set by tests.
     private volatile int format = Feature.NEWEST_FORMAT;
@@ -115,11 +115,10 @@ public final class MemoryReplica implements ReplicatedStore {
 
     /// The database of this node; only one.
     public TransactionManager newDatabase() {
-        return newDatabase(Long.getLong("spill", Transaction.HEAP_BYTES));
+        return newDatabase(TransactionManager.HEAP_BYTES);
     }
 
-    /// @param heapLimit the bytes at which transactions spill. `-Dspill=1` makes all tests spill at
-    ///   every write
+    /// @param heapLimit the bytes at which transactions spill
     public TransactionManager newDatabase(long heapLimit) {
         transactions = new TransactionManager(this, heapLimit);
         return transactions;

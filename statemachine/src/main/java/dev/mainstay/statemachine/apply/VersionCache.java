@@ -6,6 +6,10 @@ import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.mvcc.Version;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ColumnFamily;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Caches the newest versions of recently used keys. Apply thread only.
 ///
@@ -22,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// write enters the cache after its batch is written, and is dropped if the batch fails.
 final class VersionCache {
 
-    private static final long BYTES_MAX = 8 << 20;
+    private static final long BYTES_MAX = Thresholds.of(8 << 20, 2 << 10);
     // Larger values cost more to cache than to read.
-    private static final int VALUE_BYTES_MAX = 4 << 10;
+    private static final int VALUE_BYTES_MAX = Thresholds.of(4 << 10, 64);
     private static final long OVERHEAD = 160;
 
     private record Written(Key key, @Nullable Version version) {}

@@ -1,10 +1,13 @@
 package dev.mainstay.statemachine.feed;
 
 import dev.mainstay.statemachine.mvcc.Version;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.jspecify.annotations.Nullable;
 
 /// The [Feed] of this member: a ring buffer of the newest revisions, backed by a [ChangeSource] for
 /// older ones. The apply thread attaches stores and publishes; each cursor belongs to its reader's
@@ -19,7 +22,7 @@ public final class ChangeFeed implements Feed {
     /// How many bytes stay in the ring after all cursors have read them, in case a new cursor
     /// starts there. The amount is small because objects that survive a young collection cost the
     /// JVM's garbage collector most.
-    private static final long READ_BYTES_MAX = 256 << 10;
+    private static final long READ_BYTES_MAX = Thresholds.of(256 << 10, 256);
 
     private final long bytesMax;
     private final CopyOnWriteArrayList<Listener> listeners = new CopyOnWriteArrayList<>();

@@ -2,16 +2,19 @@ package dev.mainstay.statemachine.mvcc;
 
 import dev.mainstay.statemachine.storage.ByteReader;
 import dev.mainstay.statemachine.storage.ColumnFamily;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /// Caches the stored records of [definitions][Keyspace#isDefinition]. One instance serves all
 /// states between two changes of a definition. A change starts a new instance, so an entry never
 /// becomes stale. Thread-safe.
 public final class DefinitionCache {
 
-    private static final int KEPT_MAX = 4_000;
+    private static final int KEPT_MAX = Thresholds.of(4_000, 4);
     // Larger records are rare, and cost more to cache than to read.
     private static final int BYTES_MAX = 8 << 10;
     private static final byte[] ABSENT = {};

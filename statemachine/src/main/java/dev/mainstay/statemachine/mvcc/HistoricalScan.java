@@ -2,8 +2,11 @@ package dev.mainstay.statemachine.mvcc;
 
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ColumnFamily;
-import java.util.Objects;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
 
 /// A cursor over the stored records as of a past revision. It merges the keys of `current` with
 /// those of `ended_key`, which lists every key deleted since. Belongs to one thread.
@@ -13,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class HistoricalScan implements ByteCursor {
 
     /// After so many rows of one key in `ended_key`, a seek is cheaper than further steps.
-    private static final int STEPS_MAX = 64;
+    private static final int STEPS_MAX = Thresholds.of(64, 2);
 
     private final StateReader reader;
     private final KeyRange range;

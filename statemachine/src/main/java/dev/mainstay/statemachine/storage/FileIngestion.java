@@ -1,16 +1,19 @@
 package dev.mainstay.statemachine.storage;
 
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.rocksdb.EnvOptions;
+import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileWriter;
+import org.rocksdb.Status;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import org.rocksdb.EnvOptions;
-import org.rocksdb.IngestExternalFileOptions;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.SstFileWriter;
-import org.rocksdb.Status;
 
 /// Adds sorted rows to RocksDB as a finished file, which usually goes straight to the last level.
 /// Belongs to the writing thread, which has entered the database's lifetime.
@@ -29,7 +32,7 @@ final class FileIngestion {
     /// The row of [ColumnFamily#META] that this class reserves. It differs between members.
     private static final byte[] NUMBER_KEY = {'i'};
 
-    private static final long JOURNAL_BYTES_MAX = 1 << 20;
+    private static final long JOURNAL_BYTES_MAX = Thresholds.of(1 << 20, 4 << 10);
 
     private final RocksDatabase database;
     private final IngestJournal journal;

@@ -1,5 +1,7 @@
 package dev.mainstay.statemachine.storage;
 
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,10 +13,10 @@ import java.util.concurrent.ThreadLocalRandom;
 final class PageLoader {
 
     /// A page costs about as much as ten reads from RocksDB.
-    private static final int READS_PER_PAGE = 32;
+    private static final int READS_PER_PAGE = Thresholds.of(32, 2);
 
     /// The most bytes on each side of the row.
-    private static final int SIDE_BYTES = 24 << 10;
+    private static final int SIDE_BYTES = Thresholds.of(24 << 10, 128);
 
     /// With larger rows a page would save too few reads.
     private static final int ROW_BYTES_MAX = 1 << 10;

@@ -1,10 +1,13 @@
 package dev.mainstay.statemachine.storage;
 
 import dev.mainstay.statemachine.storage.ByteReader.Peeked;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import org.jspecify.annotations.Nullable;
 
 /// Keeps the small values of [ColumnFamily#CURRENT] that were read by key lately. An UPDATE reads
 /// its row three times: from its snapshot, under its lock, and when it is applied. Thread-safe.
@@ -15,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// such a reader uses or fills the slot.
 final class PointCache {
 
-    private static final int SLOT_BITS = 15;
+    private static final int SLOT_BITS = Thresholds.of(15, 3);
 
     /// The most bytes of a key and its value, so the cache holds 17 MB at most.
-    private static final int BYTES_MAX = 448;
+    private static final int BYTES_MAX = Thresholds.of(448, 48);
 
     /// The key is null in an empty slot, and the value is null for a key that does not exist.
     private static final class Slot {

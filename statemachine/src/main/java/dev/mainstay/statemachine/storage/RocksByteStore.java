@@ -1,5 +1,15 @@
 package dev.mainstay.statemachine.storage;
 
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Checkpoint;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+import org.rocksdb.WriteBatch;
+
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -12,13 +22,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
-import org.rocksdb.Checkpoint;
-import org.rocksdb.FlushOptions;
-import org.rocksdb.MutableColumnFamilyOptions;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
-import org.rocksdb.WriteBatch;
 
 /// The [ByteStore] on RocksDB, with RocksDB's write-ahead log turned off. Any thread may read; one
 /// thread at a time does everything else.
@@ -43,7 +46,7 @@ public final class RocksByteStore implements ByteStore {
     private static final String IMMUTABLE_MEMTABLES = "rocksdb.num-immutable-mem-table";
 
     /// Fewer sorted rows go through the memtable, where they cost less than a file's syncs.
-    private static final long INGESTED_BYTES_MIN = 256 << 10;
+    private static final long INGESTED_BYTES_MIN = Thresholds.of(256 << 10, 280);
 
     private final RocksDatabase database;
     private final FileIngestion ingestion;

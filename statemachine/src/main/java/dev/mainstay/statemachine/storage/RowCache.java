@@ -1,5 +1,9 @@
 package dev.mainstay.statemachine.storage;
 
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.lang.ref.SoftReference;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -11,7 +15,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// Keeps rows of [ColumnFamily#CURRENT] that are read repeatedly on the heap, where reading them
 /// takes no native call. Thread-safe.
@@ -36,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// a table that is too large keeps its first part cached.
 public final class RowCache {
     /// The size at which a scan ends a page.
-    static final int PAGE_BYTES = 32 << 10;
+    static final int PAGE_BYTES = Thresholds.of(32 << 10, 256);
 
     /// A page's bounds, its objects and its entry in the map.
     private static final int PAGE_OVERHEAD = 400;
@@ -45,7 +48,8 @@ public final class RowCache {
     private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// All caches of a process together take a sixth of its heap at most.
-    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 6;
+    private static final long BYTES_MAX =
+            Thresholds.of(Runtime.getRuntime().maxMemory() / 6, 128 << 10);
 
     private static final AtomicLong BYTES = new AtomicLong();
     private static final Set<RowCache> IN_USE = ConcurrentHashMap.newKeySet();
@@ -66,7 +70,7 @@ public final class RowCache {
         private static final int MARK_BITS = 10;
 
         /// With more marks, too many reads would miss the page.
-        private static final int MARKS_MAX = 256;
+        private static final int MARKS_MAX = Thresholds.of(256, 2);
 
         final byte[] from;
         final byte[] to;

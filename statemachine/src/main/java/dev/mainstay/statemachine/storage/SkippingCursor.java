@@ -1,6 +1,8 @@
 package dev.mainstay.statemachine.storage;
 
 import dev.mainstay.statemachine.storage.EmptyRanges.Range;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import org.jspecify.annotations.Nullable;
 
 /// A cursor over a snapshot of [ColumnFamily#CURRENT] that jumps over [EmptyRanges], and finds new
@@ -8,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 /// long run of tombstones. Belongs to one thread.
 final class SkippingCursor implements ByteCursor {
     /// So many tombstones and hidden versions in a row are worth a gap.
-    private static final int SKIPS_MAX = 256;
+    private static final int SKIPS_MAX = Thresholds.of(256, 4);
 
     /// Fewer are not: a gap costs each scan another iterator.
-    private static final int SKIPS_MIN = 32;
+    private static final int SKIPS_MIN = Thresholds.of(32, 2);
 
     /// The most gaps that one scan looks for. Where rows and tombstones alternate, the rest waits
     /// for later scans or for compaction.

@@ -11,6 +11,11 @@ import dev.mainstay.statemachine.command.Command.Intent;
 import dev.mainstay.statemachine.command.Command.StageIntents;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.IntentSet;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -21,8 +26,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Proposes the commands that stage, fold and discard the intents of large transactions.
 /// Thread-safe.
@@ -32,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class IntentCommands {
     private static final Logger LOG = LoggerFactory.getLogger(IntentCommands.class);
 
-    private static final int FOLD_KEYS = 2_500;
+    private static final int FOLD_KEYS = Thresholds.of(2_500, 10);
 
     /// What a fold counts for in the pacing.
     private static final long FOLD_BYTES = 512 << 10;

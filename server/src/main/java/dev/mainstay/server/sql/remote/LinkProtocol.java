@@ -6,8 +6,11 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +28,7 @@ import java.util.Map;
 final class LinkProtocol {
 
     /// The approximate size limit of the list of locks in one message.
-    private static final int PIECE_BYTES = 256 << 10;
+    private static final int PIECE_BYTES = Thresholds.of(256 << 10, 32);
 
     /// The strongest row mode that [Op#TAKE] can express. It also stands for the next stronger
     /// mode.

@@ -4,12 +4,15 @@ import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// The views on this node that another node reads through [RemoteView]. Each stays open until the
 /// other node closes it or disconnects. Any thread.
@@ -24,7 +27,7 @@ final class RemoteNodeViews {
     static final char CLOSE = 'c';
 
     /// The size at which a page of a scan ends.
-    private static final int PAGE_BYTES = 128 << 10;
+    private static final int PAGE_BYTES = Thresholds.of(128 << 10, 64);
 
     private final Supplier<ReadView> states;
     private final Function<String, @Nullable ReadView> exported;

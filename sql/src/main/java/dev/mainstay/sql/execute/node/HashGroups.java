@@ -6,17 +6,20 @@ import dev.mainstay.sql.execute.store.KeyTable;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.memory.WorkArea;
 import dev.mainstay.sql.type.ValueSize;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// The hash table of one grouping set. Once it is full, the rows of new groups are spilled to
 /// files.
 final class HashGroups {
 
     private static final int BYTES_PER_GROUP = 48;
-    private static final int LEAST_SORT_BYTES = 1 << 16;
+    private static final int LEAST_SORT_BYTES = Thresholds.of(1 << 16, 200);
     private static final int SORTS_AT_ONCE = 64;
 
     private final GroupShape shape;

@@ -7,13 +7,15 @@ import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.execute.store.RowOrder;
 import dev.mainstay.sql.execute.store.RowSorter;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import org.jspecify.annotations.Nullable;
 
 /// Sorts an input that is sorted by the leading keys already, one batch at a time. A batch ends
 /// only where those keys change. PostgreSQL's counterpart is `nodeIncrementalSort.c`.
 final class IncrementalSortRows implements Rows {
     /// Small groups share a batch, because each sort has a fixed cost.
-    private static final int BATCH_ROWS_MIN = 32;
+    private static final int BATCH_ROWS_MIN = Thresholds.of(32, 2);
 
     private final Execution execution;
     private final Rows input;

@@ -8,13 +8,15 @@ import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import org.jspecify.annotations.Nullable;
 
 /// Appends the values of window functions to each input row. PostgreSQL's counterpart is
 /// `nodeWindowAgg.c`.
 final class WindowRows implements Rows {
 
-    private static final int ROWS_BETWEEN_FORGETTING = 256;
+    private static final int ROWS_BETWEEN_FORGETTING = Thresholds.of(256, 2);
 
     private final WindowPartition partition;
     private final PeerGroup peers;

@@ -6,10 +6,13 @@ import dev.mainstay.sql.plan.tree.Fragment;
 import dev.mainstay.sql.plan.tree.Gather;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Decides whether a step runs in parallel, and with how many workers and ranges.
 public final class ParallelPlanner {
@@ -62,7 +65,7 @@ public final class ParallelPlanner {
                                 ? "min_parallel_index_scan_size"
                                 : "min_parallel_table_scan_size");
         if (bytes.length == 0
-                || total < least * BLOCK_BYTES
+                || total < Thresholds.of(least * BLOCK_BYTES, 0)
                 || !fits(fragment, execution)
                 || !FragmentSafety.isSafe(fragment, execution)) {
             return null;
@@ -123,7 +126,7 @@ public final class ParallelPlanner {
     /// Returns whether the hash tables may fit into memory, since a range never spills. The number
     /// of groups is only a guess unless the keys are columns.
     private static boolean fits(Fragment fragment, Execution execution) {
-        long limit = execution.memory().hashWork();
+        long limit = Thresholds.of(execution.memory().hashWork(), Long.MAX_VALUE);
         if (fragment.top() instanceof Plan.Aggregate groups
                 && groups.keys().stream().allMatch(Expr.Slot.class::isInstance)
                 && hashedBytes(groups) > (double) limit) {

@@ -3,19 +3,22 @@ package dev.mainstay.sql.execute.store;
 import dev.mainstay.sql.memory.GrowthCheck;
 import dev.mainstay.sql.memory.WorkArea;
 import dev.mainstay.sql.type.ValueSize;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Rows with random access by number, from 0. When they exceed the limit, chunks are spilled to a
 /// file and loaded again on demand.
 public final class RowBuffer implements AutoCloseable {
 
     /// A chunk ends at this many rows, or at `CHUNK_BYTES`.
-    private static final int CHUNK = 128;
+    private static final int CHUNK = Thresholds.of(128, 2);
 
     private static final int CHUNK_BYTES = 128 << 10;
-    private static final int LEAST_LOADED = 8;
+    private static final int LEAST_LOADED = Thresholds.of(8, 2);
 
     private static final class Chunk {
         private final long first;

@@ -1,16 +1,19 @@
 package dev.mainstay.sql.execute.store;
 
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
-import org.jspecify.annotations.Nullable;
 
 /// Merges the sorted runs of a file. If there are too many to read at once, it first merges them
 /// into longer runs, which it appends to the file.
 final class RunMerge {
 
-    private static final int WIDTH = 64;
+    private static final int WIDTH = Thresholds.of(64, 3);
 
     private final SpillFile file;
     private final Comparator<@Nullable Object[]> order;
