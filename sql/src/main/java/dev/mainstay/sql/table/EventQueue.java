@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.store.RowStore;
 import dev.mainstay.sql.txn.DeferredChecks;
@@ -72,9 +73,10 @@ final class EventQueue {
         this.execution = execution;
     }
 
-    /// Returns a store for rows that a writing statement collects.
+    /// Returns a store for rows that a writing statement collects. PostgreSQL needs no temporary file
+    /// for these rows, so they do not count against `temp_file_limit`.
     static RowStore newStore(Transaction transaction) {
-        return new RowStore(transaction.collectionLimit());
+        return new RowStore(transaction.collectionLimit(), TempFile::ofNode);
     }
 
     void add(Action action, @Nullable Object[] arguments) {

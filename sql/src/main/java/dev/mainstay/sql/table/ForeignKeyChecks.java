@@ -40,11 +40,9 @@ final class ForeignKeyChecks {
     private final RowNumbers numbers;
     private final Map<Integer, TableForeignKeys> foreignKeys = new HashMap<>();
     private final Map<Integer, ResultTable> writers = new HashMap<>();
-    private final EventQueue queuedChecks;
+    private final EventQueue events;
     final KeyConversion conversion;
-    private final Map<Integer, TableTriggers.StatementState> triggerStates = new HashMap<>();
-
-    private final EventQueue triggers;
+    private final Map<Integer, StatementTriggerState> triggerStates = new HashMap<>();
     private final ParentCheck parents;
     private final ReferentialActions children;
     final CurrentTables currentTables;
@@ -61,8 +59,7 @@ final class ForeignKeyChecks {
         this.execution = execution;
         this.layouts = layouts;
         this.numbers = numbers;
-        queuedChecks = new EventQueue(execution);
-        triggers = new EventQueue(execution);
+        events = new EventQueue(execution);
         conversion = new KeyConversion(execution);
         parents = new ParentCheck(execution, this, true);
         children = new ReferentialActions(execution, this);
@@ -205,11 +202,6 @@ final class ForeignKeyChecks {
 
     void updated(TableLayout layout, @Nullable Object[] before, @Nullable Object[] now) {
         var found = foreignKeys(layout.table());
-        for (var constraint : found.own) {
-            if (differ(layout, constraint.columns(), before, now)) {
-                queueParentCheck(constraint, layout, now);
-            }
-        }
         for (var reference : found.references) {
             var columns = foreign(reference).columns();
             // An action also follows a key that is only spelled differently, as 1.0 and 1.00 are.
@@ -220,6 +212,11 @@ final class ForeignKeyChecks {
             if (isRespelled || differ(layout, columns, before, now)) {
                 queueForRemovedKey(
                         layout, reference, values(columns, before), values(columns, now));
+            }
+        }
+        for (var constraint : found.own) {
+            if (differ(layout, constraint.columns(), before, now)) {
+                queueParentCheck(constraint, layout, now);
             }
         }
     }
@@ -261,12 +258,12 @@ final class ForeignKeyChecks {
             var check = childCheck(parent, reference, true);
             queueCheck(reference.constraint, parent.table().oid(), check, key);
         } else if (action == ForeignKeyAction.RESTRICT) {
-            queuedChecks.add(childCheck(parent, reference, false), key);
+            events.add(childCheck(parent, reference, false), key);
         } else {
             queueAction(parent, reference, key, now, action);
             if (action == ForeignKeyAction.SET_DEFAULT) {
                 // A child whose default equals the removed key still refers to that key.
-                queuedChecks.add(childCheck(parent, reference, true), key);
+                events.add(childCheck(parent, reference, true), key);
             }
         }
     }
@@ -288,7 +285,7 @@ final class ForeignKeyChecks {
         if (now == null) {
             BiConsumer<Reference, @Nullable Object[]> onDelete =
                     (still, old) -> runAction(parent, still, old, null, action);
-            queuedChecks.add(unlessDropped(Kind.ON_DELETE, parent, reference, onDelete), key);
+            events.add(unlessDropped(Kind.ON_DELETE, parent, reference, onDelete), key);
             return;
         }
         int width = key.length;
@@ -299,7 +296,7 @@ final class ForeignKeyChecks {
                 };
         @Nullable Object[] keys = Arrays.copyOf(key, 2 * width);
         System.arraycopy(now, 0, keys, width, width);
-        queuedChecks.add(unlessDropped(Kind.ON_UPDATE, parent, reference, onUpdate), keys);
+        events.add(unlessDropped(Kind.ON_UPDATE, parent, reference, onUpdate), keys);
     }
 
     /// Wraps an action so that it sees the current child table, and is skipped if the foreign key
@@ -363,7 +360,7 @@ final class ForeignKeyChecks {
                     };
             defer(check.identity(), table, anew, key);
         } else {
-            queuedChecks.add(check, key);
+            events.add(check, key);
         }
     }
 
@@ -383,25 +380,25 @@ final class ForeignKeyChecks {
                         () -> new EventQueue.DeferredLog(EventQueue.newStore(transaction)));
     }
 
-    /// Runs the queued checks and actions, then the AFTER triggers. A referential action may write
-    /// rows and so queue more.
+    /// Runs the queued checks, actions and AFTER triggers, row by row. A referential action may
+    /// write rows and so queue more.
     void runQueued() {
         var transaction = execution.transaction();
-        runAll(queuedChecks);
-        parents.awaitLocks();
-        transaction.tables().endWriting(children);
-        writers.clear();
-        runAll(triggers);
+        try {
+            events.runAll();
+        } catch (SqlException e) {
+            throw transaction.writerLocks().inOrder(e);
+        }
+        finishChecks();
         transaction.awaitPipelinedLocks();
         transaction.tables().endWriting(this);
     }
 
-    private void runAll(EventQueue waiting) {
-        try {
-            waiting.runAll();
-        } catch (SqlException e) {
-            throw execution.transaction().writerLocks().inOrder(e);
-        }
+    /// Completes the checks and actions so far, because a trigger may change any row or table.
+    private void finishChecks() {
+        parents.expectChanges();
+        execution.transaction().tables().endWriting(children);
+        writers.clear();
     }
 
     /// Returns the table's triggers, or null if it has none.
@@ -414,11 +411,10 @@ final class ForeignKeyChecks {
                         execution,
                         this,
                         triggerStates.computeIfAbsent(
-                                table.oid(), _ -> new TableTriggers.StatementState(execution)));
+                                table.oid(), _ -> new StatementTriggerState(execution)));
     }
 
-    /// Queues an AFTER trigger. It runs behind the statement's foreign key checks, or before the
-    /// commit if it is deferred.
+    /// Queues an AFTER trigger for the end of the statement, or for the commit if it is deferred.
     void queueTrigger(
             Relation table, Relation.Trigger trigger, Action call, @Nullable Object[] arguments) {
         boolean isDeferred =
@@ -439,7 +435,12 @@ final class ForeignKeyChecks {
         } else {
             // The table must not be altered until then, even if the statement does not name it.
             execution.transaction().tables().beginWriting(this, table.oid());
-            triggers.add(call, arguments);
+            Consumer<@Nullable Object[]> afterChecks =
+                    rows -> {
+                        finishChecks();
+                        call.body().accept(rows);
+                    };
+            events.add(new Action(call.identity(), afterChecks), arguments);
         }
     }
 

@@ -322,7 +322,7 @@ final class ReferentialActions {
         // parent. If a candidate is gone once it is locked, scan again: it may have moved, or more
         // may follow it.
         long atMost = strength == RowLockMode.KEY_SHARE ? 1 : Long.MAX_VALUE;
-        try (var gone = new SpillMap(transaction.collectionLimit(), TempFile::ofSession);
+        try (var gone = new SpillMap(transaction.collectionLimit(), TempFile::ofNode);
                 var candidates = EventQueue.newStore(transaction);
                 var found = EventQueue.newStore(transaction)) {
             do {

@@ -215,8 +215,8 @@ final class ResultTable {
 
     /// Deletes a locked row whose BEFORE triggers have fired.
     @Nullable Object[] delete(byte[] key, @Nullable Object[] row) {
-        writer.delete(key, row);
         capture(TriggerEvent.DELETE, row, null);
+        writer.delete(key, row);
         return ofRoot(row);
     }
 
@@ -230,9 +230,9 @@ final class ResultTable {
         }
         check(CheckKind.UPDATED_ROW, now);
         writer.checkConstraints(now);
+        capture(TriggerEvent.UPDATE, before, now);
         writer.update(key, before, now);
         check(CheckKind.VIEW, now);
-        capture(TriggerEvent.UPDATE, before, now);
         return ofRoot(now);
     }
 

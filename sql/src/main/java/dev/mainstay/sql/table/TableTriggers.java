@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table;
 
+import java.util.stream.IntStream;
 import dev.mainstay.sql.catalog.ColumnMap;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Trigger;
@@ -36,6 +37,10 @@ import org.jspecify.annotations.Nullable;
 /// `trigger.c`. Rows are arrays indexed by attribute number − 1.
 final class TableTriggers {
 
+    /// A row's AFTER triggers fire in the order of their names. In PostgreSQL a foreign key is a
+    /// trigger too, whose name begins like this.
+    private static final String FOREIGN_KEY_TRIGGERS = "RI_ConstraintTrigger";
+
     private final TableLayout layout;
     private final Relation table;
     private final Execution execution;
@@ -43,10 +48,13 @@ final class TableTriggers {
     private final TriggerCalls calls;
     private final List<EnabledTrigger> triggers = new ArrayList<>();
 
-    private final StatementState statementState;
+    private final StatementTriggerState statementState;
 
     /// The attribute numbers of the columns that UPDATE sets, or null if they do not matter.
     private @Nullable List<Integer> updated;
+
+    /// The generated columns by attribute number, if a trigger lists one of them.
+    private final Map<Integer, Expr> generated;
 
     /// An enabled trigger.
     ///
@@ -55,39 +63,14 @@ final class TableTriggers {
     private record EnabledTrigger(
             Trigger trigger, @Nullable Evaluator condition, TriggerColumns columns) {}
 
-    /// The trigger state of one table that all steps of a statement share.
-    ///
-    /// @param changes the transition tables by event, if a trigger wants them
-    /// @param entered the events whose BEFORE STATEMENT triggers have fired
-    /// @param ends how often the AFTER STATEMENT triggers of each event were queued. Only the calls
-    ///   that were queued last run
-    /// @param written the keys that the statement itself has written or deleted
-    record StatementState(
-            Map<TriggerEvent, TransitionRows> changes,
-            Set<TriggerEvent> entered,
-            Map<TriggerEvent, Long> ends,
-            SpillMap written) {
-
-        StatementState(Execution execution) {
-            this(
-                    new HashMap<>(),
-                    new HashSet<>(),
-                    new HashMap<>(),
-                    new SpillMap(execution.transaction().collectionLimit(), TempFile::ofSession));
-            execution.onClose(written::close);
-        }
-    }
-
     void wrote(byte[] key) {
-        if (statementState.written.findOnHeap(key, SpillMap.NEWEST) == null) {
-            statementState.written.put(key, 0, null);
-        }
+        statementState.wrote(key);
     }
 
     /// Throws 27000 if an already modified row was changed by a trigger and not by the statement
     /// itself.
     void checkSelfModified(byte[] key) {
-        if (statementState.written.findTag(key, SpillMap.NEWEST) == SpillMap.NO_TAG) {
+        if (!statementState.hasWritten(key)) {
             throw TableTriggers.changedByTrigger(TriggerEvent.UPDATE);
         }
     }
@@ -96,7 +79,7 @@ final class TableTriggers {
             TableLayout layout,
             Execution execution,
             ForeignKeyChecks checks,
-            StatementState statementState) {
+            StatementTriggerState statementState) {
         this.layout = layout;
         this.table = layout.table();
         this.execution = execution;
@@ -108,6 +91,11 @@ final class TableTriggers {
                 triggers.add(enable(trigger));
             }
         }
+        boolean isListed =
+                triggers.stream()
+                        .flatMap(enabled -> enabled.trigger.columns().stream())
+                        .anyMatch(column -> table.column(column).isGenerated());
+        generated = isListed ? execution.env().engine().tableRules().of(table).generated() : Map.of();
     }
 
     private EnabledTrigger enable(Trigger trigger) {
@@ -121,17 +109,46 @@ final class TableTriggers {
     }
 
     void setUpdated(List<Integer> columns) {
-        updated = columns;
+        updated = generated.isEmpty() ? columns : withGenerated(columns);
+    }
+
+    /// Adds the generated columns that count as updated: those that read an updated column, or all
+    /// if a BEFORE trigger may change any column.
+    private List<Integer> withGenerated(List<Integer> columns) {
+        var all = new ArrayList<>(columns);
+        generated.forEach((column, expression) -> {
+            if (hasBeforeUpdateOfRow()
+                    || columns.stream().anyMatch(c -> LargeValues.uses(expression, 0, c - 1))) {
+                all.add(column);
+            }
+        });
+        return all;
     }
 
     /// Learns which columns a step on an ancestor sets.
     void setUpdated(Plan.Modify plan, ColumnMap columns) {
-        var _ = events(plan);
-        updated = updated == null ? null : columns.inChild(updated);
+        setUpdated(columns.inChild(assignedColumns(plan)));
+    }
+
+    private static List<Integer> assignedColumns(Plan.Modify plan) {
+        var conflict = plan.conflict();
+        var columns =
+                switch (plan.command()) {
+                    case INSERT ->
+                            conflict == null ? IntStream.empty() : IntStream.of(conflict.updated());
+                    case UPDATE -> IntStream.of(plan.updated());
+                    case MERGE ->
+                            plan.steps().stream()
+                                    .filter(step -> step.command() == Query.Command.UPDATE)
+                                    .flatMapToInt(step -> IntStream.of(step.columns()));
+                    case DELETE, SELECT -> IntStream.empty();
+                };
+        return columns.boxed().toList();
     }
 
     /// Fires the BEFORE STATEMENT triggers of every event that `plan` may cause.
     void begin(Plan.Modify plan) {
+        setUpdated(assignedColumns(plan));
         for (TriggerEvent event : events(plan)) {
             fireBeforeStatement(event);
         }
@@ -140,7 +157,9 @@ final class TableTriggers {
     /// Fires an event's BEFORE STATEMENT triggers, once a statement. Referential actions count as
     /// part of the statement.
     void fireBeforeStatement(TriggerEvent event) {
-        if (statementState.entered.add(event)) {
+        var batch = statementState.openBatch(event);
+        if (!batch.hasFiredBefore) {
+            batch.hasFiredBefore = true;
             statement(event, true);
         }
     }
@@ -151,40 +170,17 @@ final class TableTriggers {
     }
 
     void queueAfterStatement(TriggerEvent event) {
-        statementState.ends.merge(event, 1L, Long::sum);
+        statementState.openBatch(event).ends++;
         statement(event, false);
     }
 
-    private List<TriggerEvent> events(Plan.Modify plan) {
+    private static List<TriggerEvent> events(Plan.Modify plan) {
+        var commands = EnumSet.of(plan.command());
         var conflict = plan.conflict();
-        return switch (plan.command()) {
-            case INSERT -> {
-                if (conflict == null || !conflict.isUpdate()) {
-                    yield List.of(TriggerEvent.INSERT);
-                }
-                setUpdated(Arrays.stream(conflict.updated()).boxed().toList());
-                yield List.of(TriggerEvent.INSERT, TriggerEvent.UPDATE);
-            }
-            case UPDATE -> {
-                setUpdated(Arrays.stream(plan.updated()).boxed().toList());
-                yield List.of(TriggerEvent.UPDATE);
-            }
-            case DELETE -> List.of(TriggerEvent.DELETE);
-            case MERGE -> ofSteps(plan);
-            case SELECT -> List.of();
-        };
-    }
-
-    private List<TriggerEvent> ofSteps(Plan.Modify plan) {
-        var commands = EnumSet.noneOf(Query.Command.class);
-        var columns = new ArrayList<Integer>();
-        for (var step : plan.steps()) {
-            commands.add(step.command());
-            if (step.command() == Query.Command.UPDATE) {
-                Arrays.stream(step.columns()).forEach(columns::add);
-            }
+        if (conflict != null && conflict.isUpdate()) {
+            commands.add(Query.Command.UPDATE);
         }
-        setUpdated(columns);
+        plan.steps().forEach(step -> commands.add(step.command()));
         var events = new ArrayList<TriggerEvent>();
         if (commands.contains(Query.Command.INSERT)) {
             events.add(TriggerEvent.INSERT);
@@ -324,35 +320,58 @@ final class TableTriggers {
                         at + 1);
     }
 
-    /// Queues the AFTER ROW triggers of a row, and adds it to the transition tables.
+    /// Adds a row to the transition tables, and queues its AFTER ROW triggers.
+    ///
+    /// @param foreignKeys queues the row's foreign key checks, which have a place among the triggers
     void queueAfterRow(
             TriggerEvent event,
             @Nullable Object @Nullable [] before,
-            @Nullable Object @Nullable [] now) {
+            @Nullable Object @Nullable [] now,
+            Runnable foreignKeys) {
         capture(event, before, now);
-        var changed = transitionRows(event);
-        for (var enabled : triggers) {
-            var trigger = enabled.trigger;
-            if (trigger.isBefore() || !matches(trigger, event, true)) {
-                continue;
-            }
-            var old =
-                    before == null ? null : ScanProjection.record(layout, before, enabled.columns);
-            var fresh = now == null ? null : ScanProjection.record(layout, now, enabled.columns);
-            if (holds(enabled, old, fresh)) {
-                Consumer<@Nullable Object[]> call =
-                        rows ->
-                                calls.call(
-                                        table,
-                                        trigger,
-                                        event,
-                                        (PgRecord) rows[0],
-                                        (PgRecord) rows[1],
-                                        changed,
-                                        null);
-                queue(trigger, event, call, old, fresh);
-            }
+        int next = 0;
+        for (; next < triggers.size() && precedesForeignKeys(triggers.get(next)); next++) {
+            queueAfterRow(triggers.get(next), event, before, now);
         }
+        foreignKeys.run();
+        for (; next < triggers.size(); next++) {
+            queueAfterRow(triggers.get(next), event, before, now);
+        }
+    }
+
+    private static boolean precedesForeignKeys(EnabledTrigger enabled) {
+        return enabled.trigger.name().compareTo(FOREIGN_KEY_TRIGGERS) <= 0;
+    }
+
+    private void queueAfterRow(
+            EnabledTrigger enabled,
+            TriggerEvent event,
+            @Nullable Object @Nullable [] before,
+            @Nullable Object @Nullable [] now) {
+        var trigger = enabled.trigger;
+        if (trigger.isBefore() || !matches(trigger, event, true)) {
+            return;
+        }
+        var old = before == null ? null : ScanProjection.record(layout, before, enabled.columns);
+        var fresh = now == null ? null : ScanProjection.record(layout, now, enabled.columns);
+        if (holds(enabled, old, fresh)) {
+            Consumer<@Nullable Object[]> call =
+                    rows -> callAfter(trigger, event, rows[0], (PgRecord) rows[1], (PgRecord) rows[2]);
+            queue(trigger, event, call, statementState.openBatch(event).number, old, fresh);
+        }
+    }
+
+    private void callAfter(
+            Trigger trigger,
+            TriggerEvent event,
+            @Nullable Object batch,
+            @Nullable PgRecord old,
+            @Nullable PgRecord fresh) {
+        var changed =
+                trigger.hasTransitionTables()
+                        ? statementState.close(event, (Integer) Objects.requireNonNull(batch))
+                        : null;
+        calls.call(table, trigger, event, old, fresh, changed, null);
     }
 
     /// Adds a row of the table or of a descendant to the transition tables.
@@ -384,8 +403,11 @@ final class TableTriggers {
     private @Nullable TransitionRows transitionRows(TriggerEvent event) {
         for (var enabled : triggers) {
             if (enabled.trigger.hasTransitionTables() && enabled.trigger.events().contains(event)) {
-                return statementState.changes.computeIfAbsent(
-                        event, _ -> new TransitionRows(layout, execution));
+                var batch = statementState.openBatch(event);
+                if (batch.rows == null) {
+                    batch.rows = new TransitionRows(layout, execution);
+                }
+                return batch.rows;
             }
         }
         return null;
@@ -407,14 +429,17 @@ final class TableTriggers {
             if (isBefore) {
                 calls.call(table, trigger, event, null, null, null, null);
             } else {
-                var changed = transitionRows(event);
+                // A statement without rows has transition tables too.
+                capture(event, null, null);
                 Consumer<@Nullable Object[]> call =
                         turn -> {
-                            if (Objects.equals(turn[0], statementState.ends.get(event))) {
-                                calls.call(table, trigger, event, null, null, changed, null);
+                            if (turn[0] instanceof Integer number
+                                    && Objects.equals(turn[1], statementState.batch(number).ends)) {
+                                callAfter(trigger, event, number, null, null);
                             }
                         };
-                queue(trigger, event, call, statementState.ends.get(event));
+                var batch = statementState.openBatch(event);
+                queue(trigger, event, call, batch.number, batch.ends);
             }
         }
     }

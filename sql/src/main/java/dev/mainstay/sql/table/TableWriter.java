@@ -192,10 +192,21 @@ final class TableWriter {
 
         counts.add(Kind.INSERTED);
         inserted.incrementAndGet();
-        foreignKeys.inserted(layout, row);
-        if (triggers != null) {
+        queueEvents(TriggerEvent.INSERT, key, null, row, () -> foreignKeys.inserted(layout, row));
+    }
+
+    /// Queues a written row's foreign key checks and AFTER triggers.
+    private void queueEvents(
+            TriggerEvent event,
+            byte[] key,
+            @Nullable Object @Nullable [] before,
+            @Nullable Object @Nullable [] now,
+            Runnable keyChecks) {
+        if (triggers == null) {
+            keyChecks.run();
+        } else {
             triggers.wrote(key);
-            triggers.queueAfterRow(TriggerEvent.INSERT, null, row);
+            triggers.queueAfterRow(event, before, now, keyChecks);
         }
     }
 
@@ -397,12 +408,10 @@ final class TableWriter {
             index.update(key, before, newKey, now);
         }
 
-        foreignKeys.updated(layout, before, now);
         if (triggers != null) {
-            triggers.wrote(key);
             triggers.wrote(newKey);
-            triggers.queueAfterRow(TriggerEvent.UPDATE, before, now);
         }
+        queueEvents(TriggerEvent.UPDATE, key, before, now, () -> foreignKeys.updated(layout, before, now));
         largeValues.deleteUnused(before, stored);
     }
 
@@ -467,11 +476,7 @@ final class TableWriter {
         for (var index : others) {
             index.delete(key, row);
         }
-        foreignKeys.deleted(layout, row, now);
-        if (triggers != null) {
-            triggers.wrote(key);
-            triggers.queueAfterRow(TriggerEvent.DELETE, row, null);
-        }
+        queueEvents(TriggerEvent.DELETE, key, row, null, () -> foreignKeys.deleted(layout, row, now));
         largeValues.deleteUnused(row, null);
     }
 }

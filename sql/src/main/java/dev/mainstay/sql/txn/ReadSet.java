@@ -53,7 +53,7 @@ public final class ReadSet {
             WriteBuffer buffer,
             PrivateRanges privateRanges,
             long heapLimit) {
-        keys = new SpillMap(heapLimit, TempFile::ofSession);
+        keys = new SpillMap(heapLimit, TempFile::ofNode);
         this.store = store;
         this.buffer = buffer;
         this.privateRanges = privateRanges;

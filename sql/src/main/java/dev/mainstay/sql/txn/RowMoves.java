@@ -48,7 +48,7 @@ public final class RowMoves {
             ReplicatedStore store,
             PrivateRanges privateRanges,
             long heapLimit) {
-        origins = new SpillMap(heapLimit, TempFile::ofSession);
+        origins = new SpillMap(heapLimit, TempFile::ofNode);
         this.privateRanges = privateRanges;
         this.transaction = transaction;
         this.store = store;

@@ -43,7 +43,7 @@ final class WriteBuffer {
 
     /// @param heapLimit the bytes on the heap at which the buffer is full
     WriteBuffer(long heapLimit) {
-        versions = new SpillMap(heapLimit, TempFile::ofSession);
+        versions = new SpillMap(heapLimit, TempFile::ofNode);
     }
 
     /// Adds a write. The caller spills the buffer when it is full.

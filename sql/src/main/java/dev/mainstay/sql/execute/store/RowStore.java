@@ -1,5 +1,7 @@
 package dev.mainstay.sql.execute.store;
 
+import java.util.function.Supplier;
+import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.memory.WorkArea;
 import dev.mainstay.sql.type.ValueSize;
 import java.util.ArrayList;
@@ -12,12 +14,18 @@ public final class RowStore implements AutoCloseable {
 
     private final WorkArea area;
     private final List<@Nullable Object[]> first = new ArrayList<>();
+    private final Supplier<TempFile> files;
     private long bytes;
     private @Nullable SpillFile file;
     private long size;
 
     /// @param limit the heap bytes to use before spilling
     public RowStore(long limit) {
+        this(limit, TempFile::ofSession);
+    }
+
+    public RowStore(long limit, Supplier<TempFile> files) {
+        this.files = files;
         area = new WorkArea(limit);
     }
 
@@ -43,7 +51,7 @@ public final class RowStore implements AutoCloseable {
                 first.add(row.clone());
                 return;
             }
-            file = new SpillFile();
+            file = new SpillFile(files.get());
         }
         file.write(row);
     }

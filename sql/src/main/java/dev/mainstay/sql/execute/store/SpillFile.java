@@ -17,9 +17,18 @@ public final class SpillFile implements AutoCloseable {
     private final InternedObjects interned = new InternedObjects();
     private final SpillWriter packer = new SpillWriter(interned);
     private final ByteBuffer length = ByteBuffer.allocate(LENGTH_BYTES);
-    private final TempFile file = TempFile.ofSession();
+    private final TempFile file;
     private ByteBuffer pending = ByteBuffer.allocate(BLOCK);
     private long written;
+
+    /// Creates a file that counts against the session's `temp_file_limit`.
+    public SpillFile() {
+        this(TempFile.ofSession());
+    }
+
+    SpillFile(TempFile file) {
+        this.file = file;
+    }
 
     /// Returns the offset at which the next row will begin.
     public long end() {
