@@ -9,6 +9,7 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.plan.RowRuleReader;
 import dev.mainstay.sql.plan.tree.Plan;
@@ -18,8 +19,10 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.type.Oids;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// Inserts the rows of COPY FROM into a table, with everything that INSERT does: defaults,
 /// generated columns, domains and constraints.
@@ -35,6 +38,9 @@ final class BulkLoad implements Rows {
     private final Evaluator where;
     private final Progress progress;
     private final @Nullable Object[] row;
+
+    /// How many rows have passed the WHERE clause.
+    private long passed;
 
     private BulkLoad(Rows given, @Nullable Evaluator[] values, Evaluator where, Progress progress) {
         this.progress = progress;
@@ -92,7 +98,8 @@ final class BulkLoad implements Rows {
                 count++;
             }
         }
-        return count;
+        // As in PostgreSQL, a row of a view counts even if its INSTEAD OF trigger returns NULL.
+        return table.kind() == RelationKind.VIEW ? load.passed : count;
     }
 
     /// Returns the given rows with all of the table's columns, without storing them.
@@ -172,6 +179,7 @@ final class BulkLoad implements Rows {
             }
             if (where.isTrue(row, Evaluator.NO_ROW)) {
                 progress.add(Progress.Counter.TUPLES_DONE, 1);
+                passed++;
                 return row;
             }
             progress.add(Progress.Counter.TUPLES_EXCLUDED, 1);

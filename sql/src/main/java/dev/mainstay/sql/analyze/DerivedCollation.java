@@ -6,6 +6,8 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
+
+import java.util.ArrayList;
 import java.util.List;
 
 /// The collation of an expression, and how strongly it applies to the expressions around it.
@@ -60,7 +62,7 @@ record DerivedCollation(
             return other.strength.compareTo(strength) > 0 ? other : this;
         }
         if (strength == Strength.NONE) {
-            return fields.isEmpty() ? other : this;
+            return fields.isEmpty() ? other : mergeFields(other, collations);
         }
         if (other.collation == collation || strength == Strength.CONFLICT) {
             return this;
@@ -76,6 +78,27 @@ record DerivedCollation(
         }
         return new DerivedCollation(
                 type, collation, Strength.CONFLICT, other.collation, other.location, List.of());
+    }
+
+    /// Combines two anonymous rows. A field that has another collation in each row has none, so
+    /// that comparing it fails with 42P22.
+    private DerivedCollation mergeFields(DerivedCollation other, CollationCatalog collations) {
+        var merged = new ArrayList<>(fields);
+        for (int i = 0; i < Math.min(fields.size(), other.fields.size()); i++) {
+            var left = fields.get(i);
+            var right = other.fields.get(i);
+            if (!left.fields.isEmpty()) {
+                merged.set(i, left.mergeFields(right, collations));
+            } else if (collations.ofType(right.type) != 0 && left.usable() != 0) {
+                merged.set(
+                        i,
+                        right.usable() == 0
+                                ? right
+                                : left.referenced(left.type, 0)
+                                        .merge(right.referenced(right.type, 0), collations));
+            }
+        }
+        return ofRow(type, merged);
     }
 
     /// Returns whether two collations both sort by code points, as "C" and "POSIX" do. Unlike in

@@ -12,9 +12,11 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Derives the collation of each node of one expression, and tells the operators and calls that
 /// depend on it: an operator becomes its variant ([CollatedOperators]), and a call gets a mark on
@@ -203,7 +205,10 @@ final class ExpressionCollations {
     }
 
     private int operator(int operator, List<DerivedCollation> arguments) {
-        return CollatedOperators.of(operator, collator(arguments, merge(arguments)));
+        var input = merge(arguments);
+        return CollatedOperators.of(
+                operator,
+                input.fields().isEmpty() ? collator(arguments, input) : input.collator(collations));
     }
 
     private static boolean isUsers(int operator) {

@@ -17,10 +17,12 @@ import dev.mainstay.sql.function.BuiltInOperators.Operator;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.type.Oids;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// CREATE and ALTER OPERATOR. PostgreSQL: `DefineOperator` and `OperatorCreate`.
 final class OperatorDdl {
@@ -239,8 +241,18 @@ final class OperatorDdl {
             return;
         }
         if (find(List.of(namespace), operator.name(), operator.left(), operator.right()) != null) {
+            // PostgreSQL leaves this check to the index of its catalog.
             throw new SqlException(
-                    SqlState.DUPLICATE_FUNCTION, "operator " + operator.name() + " already exists");
+                            SqlState.UNIQUE_VIOLATION,
+                            "duplicate key value violates unique constraint"
+                                    + " \"pg_operator_oprname_l_r_n_index\"")
+                    .withDetail(
+                            "Key (oprname, oprleft, oprright, oprnamespace)=(%s, %d, %d, %d) already exists."
+                                    .formatted(
+                                            operator.name(),
+                                            operator.left(),
+                                            operator.right(),
+                                            namespace));
         }
         var texts = StoredSqlRewrite.ofUsers(ddl, operator.oid());
         ddl.put(operator.with(namespace, operator.owner()));

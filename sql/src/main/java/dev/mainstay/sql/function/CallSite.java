@@ -7,6 +7,7 @@ import dev.mainstay.sql.type.InetText;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Texts;
+
 import java.util.List;
 
 /// The context of a function call, like PostgreSQL's `FunctionCallInfo`: what a polymorphic or
@@ -20,6 +21,7 @@ import java.util.List;
 /// @param columns the column definition list, if the query has one: `f() AS t(a int)`
 /// @param collation the input collation, and `collator` its rules. Both are set only for a call
 ///   whose result they can change
+/// @param checkedRole the role that needs EXECUTE on the function; 0 for the current user
 public record CallSite(
         Env env,
         List<PgType> argumentTypes,
@@ -27,7 +29,8 @@ public record CallSite(
         boolean isVariadic,
         List<RowColumn> columns,
         int collation,
-        Collator collator) {
+        Collator collator,
+        int checkedRole) {
 
     public CallSite(
             Env env,
@@ -35,11 +38,17 @@ public record CallSite(
             PgType resultType,
             boolean isVariadic,
             List<RowColumn> columns) {
-        this(env, argumentTypes, resultType, isVariadic, columns, Collation.DEFAULT, Collator.C);
+        this(env, argumentTypes, resultType, isVariadic, columns, Collation.DEFAULT, Collator.C, 0);
     }
 
     public CallSite withCollation(int oid, Collator rules) {
-        return new CallSite(env, argumentTypes, resultType, isVariadic, columns, oid, rules);
+        return new CallSite(
+                env, argumentTypes, resultType, isVariadic, columns, oid, rules, checkedRole);
+    }
+
+    public CallSite withCheckedRole(int role) {
+        return new CallSite(
+                env, argumentTypes, resultType, isVariadic, columns, collation, collator, role);
     }
 
     /// Returns the type of the first argument under the call's collator.

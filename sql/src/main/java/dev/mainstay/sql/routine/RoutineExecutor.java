@@ -61,8 +61,10 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     /// The session's part in a call: the privilege check, and the state that lasts for the call.
     public interface CallEnvironment {
 
-        /// Throws unless the current user may execute the routine.
-        void check(Routine routine);
+        /// Throws unless a role may execute the routine.
+        ///
+        /// @param role 0 for the current user
+        void check(Routine routine, int role);
 
         /// Runs a routine's body with the routine's settings, and with the read view that it needs.
         <T extends @Nullable Object> T within(Routine routine, Inner<T> code);
@@ -199,7 +201,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
 
     @Override
     public void checkExecute(Routine routine) {
-        environment.check(routine);
+        environment.check(routine, 0);
     }
 
     @Override
@@ -220,7 +222,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                         routine.name(),
                         0);
             }
-            environment.check(routine);
+            environment.check(routine, call.checkedRole());
             site = open(call, Signature.of(routine, call));
         }
         return run(site, arguments);

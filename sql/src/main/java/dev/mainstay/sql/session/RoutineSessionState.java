@@ -8,8 +8,10 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.routine.RoutineExecutor.CallEnvironment;
-import java.util.HashMap;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
 
 /// Switches the session's state for the duration of a function call: its settings, the current
 /// user, and the snapshot that its statements see.
@@ -65,10 +67,11 @@ final class RoutineSessionState implements CallEnvironment {
     }
 
     @Override
-    public void check(Routine routine) {
+    public void check(Routine routine, int role) {
         var grants = context.view().grants(BuiltInObjects.CLASS_PROCEDURE, routine.oid(), 0);
         if (grants != null) {
-            AccessControl.checkExecute(context.view(), context.state.currentRole(), routine);
+            AccessControl.checkExecute(
+                    context.view(), role == 0 ? context.state.currentRole() : role, routine);
         }
     }
 

@@ -1,16 +1,18 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.store.RowStore;
+import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.DeferredChecks;
 import dev.mainstay.sql.txn.Transaction;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// The checks or trigger calls that wait for the end of a statement, in order. Each event is a row
 /// that may spill: the arguments, followed by the [Action]. Belongs to one statement's thread.
@@ -73,8 +75,8 @@ final class EventQueue {
         this.execution = execution;
     }
 
-    /// Returns a store for rows that a writing statement collects. PostgreSQL needs no temporary file
-    /// for these rows, so they do not count against `temp_file_limit`.
+    /// Returns a store for rows that a writing statement collects. PostgreSQL needs no temporary
+    /// file for these rows, so they do not count against `temp_file_limit`.
     static RowStore newStore(Transaction transaction) {
         return new RowStore(transaction.collectionLimit(), TempFile::ofNode);
     }

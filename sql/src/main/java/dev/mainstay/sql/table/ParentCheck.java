@@ -58,7 +58,8 @@ final class ParentCheck {
         isChangeable = true;
     }
 
-    /// Notes that a referential action or a trigger may change children whose checks are still queued.
+    /// Notes that a referential action or a trigger may change children whose checks are still
+    /// queued.
     void expectChanges() {
         awaitLocks();
         isChangeable = true;

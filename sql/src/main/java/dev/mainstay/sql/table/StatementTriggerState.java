@@ -4,19 +4,22 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempFile;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// The trigger state of one table that all steps and referential actions of a statement share.
 /// Belongs to one statement's thread.
 final class StatementTriggerState {
 
-    /// The writes of one event that statement triggers and transition tables treat as one statement;
-    /// PostgreSQL's `AfterTriggersTableData`. A batch is closed when a trigger receives its
-    /// transition tables, and the writes of a later referential action then begin another batch.
+    /// The writes of one event that statement triggers and transition tables treat as one
+    /// statement; PostgreSQL's `AfterTriggersTableData`. A batch is closed when a trigger receives
+    /// its transition tables, and the writes of a later referential action then begin another
+    /// batch.
     static final class Batch {
         final int number;
 

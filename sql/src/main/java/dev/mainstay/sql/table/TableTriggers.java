@@ -1,6 +1,5 @@
 package dev.mainstay.sql.table;
 
-import java.util.stream.IntStream;
 import dev.mainstay.sql.catalog.ColumnMap;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Trigger;
@@ -14,24 +13,22 @@ import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.spill.SpillMap;
-import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.table.EventQueue.Action;
 import dev.mainstay.sql.table.EventQueue.Identity;
 import dev.mainstay.sql.table.EventQueue.Kind;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.TypeNames;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
 
 /// Fires the triggers of one table for one plan step that writes to it; PostgreSQL's counterpart is
 /// `trigger.c`. Rows are arrays indexed by attribute number − 1.
@@ -95,7 +92,8 @@ final class TableTriggers {
                 triggers.stream()
                         .flatMap(enabled -> enabled.trigger.columns().stream())
                         .anyMatch(column -> table.column(column).isGenerated());
-        generated = isListed ? execution.env().engine().tableRules().of(table).generated() : Map.of();
+        generated =
+                isListed ? execution.env().engine().tableRules().of(table).generated() : Map.of();
     }
 
     private EnabledTrigger enable(Trigger trigger) {
@@ -322,7 +320,8 @@ final class TableTriggers {
 
     /// Adds a row to the transition tables, and queues its AFTER ROW triggers.
     ///
-    /// @param foreignKeys queues the row's foreign key checks, which have a place among the triggers
+    /// @param foreignKeys queues the row's foreign key checks, which have a place among the
+    ///   triggers
     void queueAfterRow(
             TriggerEvent event,
             @Nullable Object @Nullable [] before,
@@ -356,7 +355,13 @@ final class TableTriggers {
         var fresh = now == null ? null : ScanProjection.record(layout, now, enabled.columns);
         if (holds(enabled, old, fresh)) {
             Consumer<@Nullable Object[]> call =
-                    rows -> callAfter(trigger, event, rows[0], (PgRecord) rows[1], (PgRecord) rows[2]);
+                    rows ->
+                            callAfter(
+                                    trigger,
+                                    event,
+                                    rows[0],
+                                    (PgRecord) rows[1],
+                                    (PgRecord) rows[2]);
             queue(trigger, event, call, statementState.openBatch(event).number, old, fresh);
         }
     }

@@ -13,6 +13,9 @@ import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +23,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// Writes rows of one table with their index entries. It enforces NOT NULL, CHECK and unique
 /// constraints, and reports each row to [ForeignKeyChecks] and the triggers. Rows are arrays
@@ -411,7 +413,12 @@ final class TableWriter {
         if (triggers != null) {
             triggers.wrote(newKey);
         }
-        queueEvents(TriggerEvent.UPDATE, key, before, now, () -> foreignKeys.updated(layout, before, now));
+        queueEvents(
+                TriggerEvent.UPDATE,
+                key,
+                before,
+                now,
+                () -> foreignKeys.updated(layout, before, now));
         largeValues.deleteUnused(before, stored);
     }
 
@@ -476,7 +483,8 @@ final class TableWriter {
         for (var index : others) {
             index.delete(key, row);
         }
-        queueEvents(TriggerEvent.DELETE, key, row, null, () -> foreignKeys.deleted(layout, row, now));
+        queueEvents(
+                TriggerEvent.DELETE, key, row, null, () -> foreignKeys.deleted(layout, row, now));
         largeValues.deleteUnused(row, null);
     }
 }

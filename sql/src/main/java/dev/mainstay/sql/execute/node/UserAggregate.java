@@ -16,10 +16,12 @@ import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.ValueSize;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Runs one call of a user-defined aggregate through its transition and final functions.
 /// PostgreSQL: `advance_transition_function` and `finalize_aggregate`.
@@ -52,7 +54,9 @@ final class UserAggregate implements Aggregate {
     }
 
     /// @param mayMove whether rows will leave the state
-    UserAggregate(Routine routine, CallSite call, boolean mayMove) {
+    UserAggregate(Routine routine, CallSite site, boolean mayMove) {
+        // The caller needs EXECUTE on the aggregate, and its owner on the support functions.
+        var call = site.withCheckedRole(routine.owner());
         var env = call.env();
         env.routines().checkExecute(routine);
         var definition = Objects.requireNonNull(routine.aggregate());
@@ -94,7 +98,9 @@ final class UserAggregate implements Aggregate {
     }
 
     private static @Nullable Support support(int function, CallSite plain, CallSite call) {
-        var site = plain.withCollation(call.collation(), call.collator());
+        var site =
+                plain.withCollation(call.collation(), call.collator())
+                        .withCheckedRole(call.checkedRole());
         return function == 0
                 ? null
                 : new Support(ProcedureCatalog.get(site.env().catalog(), function), site);
