@@ -6,9 +6,11 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.CatalogRepair;
 import dev.mainstay.sql.deparse.SqlQuoting;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.memory.Containment;
 import dev.mainstay.sql.session.SessionClient;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.TransactionManager;
+
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -69,7 +71,8 @@ public final class IndexUpgrade {
 
     private String upgrade(Relation.Index index, String name) {
         try {
-            execute("REINDEX INDEX " + name);
+            Containment.run(
+                    () -> sessions.executeInternal(client, SETTINGS, "REINDEX INDEX " + name));
             return " has the new form of keys";
         } catch (SqlException e) {
             if (TRANSIENT.contains(e.code().substring(0, 2))
@@ -80,17 +83,6 @@ public final class IndexUpgrade {
             CatalogRepair.invalidate(transactions, new CatalogStore(), index.oid());
             return " is invalid, and queries do not use it until REINDEX succeeds: "
                     + e.getMessage();
-        }
-    }
-
-    private void execute(String statement) {
-        try (var session = sessions.openInternal(client, SETTINGS)) {
-            try {
-                session.query(statement);
-                session.sync();
-            } catch (SqlException e) {
-                throw session.fail(e);
-            }
         }
     }
 }

@@ -9,16 +9,19 @@ import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpsExchange;
+
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.pgwire.PasswordLogin;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.Sessions;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Serves the console on the HTTP port. Any thread.
 ///
@@ -57,8 +60,11 @@ public final class Console implements HttpHandler {
             } catch (HttpRefusal e) {
                 sendError(exchange, e.status, String.valueOf(e.getMessage()));
             } catch (SqlException e) {
+                if (e.getCause() != null) {
+                    LOG.error("a statement of the console failed", e);
+                }
                 sendError(exchange, status(e), describe(e));
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 LOG.error("a request of the console failed", e);
                 sendError(exchange, 500, "internal error: see the node's journal");
             }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.mainstay.server.security.Audit;
 import dev.mainstay.server.sql.DiscardingClient;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.session.AuditedChange;
 import dev.mainstay.sql.session.BoundArguments;
 import dev.mainstay.sql.session.Login;
@@ -12,21 +13,20 @@ import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// Runs the console's statements, each in a short session of the user's role, and returns their
 /// rows as a JSON array. Thread-safe.
 final class ConsoleSql {
 
     private static final int SESSIONS_MAX = 24;
-    private static final long STACK_BYTES = 1 << 20;
 
     /// Overrides the settings of roles and databases. The session reads this node's own state, so
     /// it needs no majority, and resolves no name to a user's function.
@@ -92,20 +92,13 @@ final class ConsoleSql {
         return value;
     }
 
-    /// Runs a statement on a platform thread, as every session does.
     private String run(SignOns.User user, String query, List<String> arguments)
             throws HttpRefusal, InterruptedException {
         if (!slots.tryAcquire(1, TimeUnit.SECONDS)) {
             throw new HttpRefusal(503, "The console of this node is busy.");
         }
         try {
-            var task = new FutureTask<>(() -> execute(user, query, arguments));
-            Thread.ofPlatform().name("sql-console").stackSize(STACK_BYTES).daemon().start(task);
-            return task.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof SqlException failure
-                    ? failure
-                    : new IllegalStateException(e);
+            return SqlThreads.call("sql-console", () -> execute(user, query, arguments));
         } finally {
             slots.release();
         }

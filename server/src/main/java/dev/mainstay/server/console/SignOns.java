@@ -5,10 +5,14 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.net.InetAddresses;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
+
 import dev.mainstay.server.pgwire.PasswordLogin;
+import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.session.Sessions;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -54,7 +58,7 @@ final class SignOns {
         var attempt =
                 attempt(exchange, fields.getOrDefault("user", ""), database, !password.isEmpty());
         sessions.tryCatchUp();
-        var role = login.admit("console", attempt, password, sessions.currentCatalog());
+        var role = login.admit("console", attempt, password, catalog());
         return new User(role, database, exchange.getRemoteAddress(), !password.isEmpty());
     }
 
@@ -75,8 +79,7 @@ final class SignOns {
         }
         var attempt = attempt(exchange, user.role.name(), user.database, user.hadPassword);
         try {
-            var role =
-                    login.recheck(attempt, user.role, user.hadPassword, sessions.currentCatalog());
+            var role = login.recheck(attempt, user.role, user.hadPassword, catalog());
             return new User(role, user.database, exchange.getRemoteAddress(), user.hadPassword);
         } catch (SqlException e) {
             if (e.code().startsWith("28")) {
@@ -114,5 +117,9 @@ final class SignOns {
                 && (InetAddresses.isUriInetAddress(host)
                         || host.equalsIgnoreCase("localhost")
                         || host.equalsIgnoreCase(ownHost));
+    }
+
+    private CatalogSnapshot catalog() {
+        return SqlThreads.call("sql-console", sessions::currentCatalog);
     }
 }

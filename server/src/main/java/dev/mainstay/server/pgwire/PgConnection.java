@@ -10,6 +10,11 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -19,9 +24,6 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// One client connection, from its startup packet to its end, on a thread of its own. PostgreSQL's
 /// counterpart is a backend's `PostgresMain`.
@@ -297,6 +299,9 @@ final class PgConnection implements Runnable {
             }
         } catch (IOException | UncheckedIOException e) {
             LOG.debug("a notification did not reach its client: {}", e.toString());
+        } catch (RuntimeException | Error e) {
+            LOG.error("a notification could not be sent, and its session ends", e);
+            close();
         } finally {
             writing.unlock();
         }
@@ -310,7 +315,7 @@ final class PgConnection implements Runnable {
                 work.run();
             } catch (SqlException e) {
                 LOG.debug("an idle session is looked after later", e);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 LOG.error("an idle session failed in a way that it should not, and ends", e);
                 close();
             } finally {
@@ -434,7 +439,7 @@ final class PgConnection implements Runnable {
                 throw e.getCause();
             } catch (RuntimeException | AssertionError e) {
                 LOG.error("a statement failed in a way that it should not", e);
-                fail(type, new SqlException(SqlState.INTERNAL_ERROR, "internal error: " + e));
+                fail(type, SqlException.of(e));
             }
         }
 

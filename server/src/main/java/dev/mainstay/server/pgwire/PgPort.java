@@ -7,7 +7,13 @@ import dev.mainstay.server.security.hba.HbaRule;
 import dev.mainstay.server.security.hba.HbaRule.Client;
 import dev.mainstay.server.security.hba.HbaRules;
 import dev.mainstay.server.telemetry.FileHandles;
+import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.session.Sessions;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,9 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Listens for PostgreSQL clients and starts a [PgConnection] for each, like PostgreSQL's
 /// postmaster.
@@ -38,10 +41,6 @@ public final class PgPort implements AutoCloseable {
 
     /// Includes the connections that are not yet authenticated.
     private static final int SOCKETS_MAX = 1_000;
-
-    /// Limits how deeply statements can nest. Idle threads do not touch the memory. It stays below
-    /// 2 MB, where the system could allocate a huge page at the first touch.
-    private static final long STACK_BYTES = 1_900 << 10;
 
     /// How much of the heap the large messages of all connections may take.
     private static final long MESSAGES_MAX = Runtime.getRuntime().maxMemory() * 2 / 5;
@@ -161,11 +160,7 @@ public final class PgPort implements AutoCloseable {
     private void serve(PgConnection connection) {
         connections.add(connection);
         try {
-            Thread.ofPlatform()
-                    .name("sql-" + number.incrementAndGet())
-                    .daemon()
-                    .stackSize(STACK_BYTES)
-                    .start(connection);
+            SqlThreads.unstarted("sql-" + number.incrementAndGet(), connection).start();
         } catch (OutOfMemoryError e) {
             // The system is out of threads. That is temporary, and must not halt the node.
             LOG.warn("a SQL client could not connect: {}", e.toString());

@@ -2,6 +2,8 @@ package dev.mainstay.server.sql;
 
 import dev.mainstay.sql.AutoAnalyze;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.memory.SqlThreads;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +27,8 @@ final class AutoAnalyzeWorker {
 
     void startIfDue() {
         if (!isClosed && (round == null || !round.isAlive()) && analyze.isDue()) {
-            round = Thread.ofPlatform().daemon().name("auto-analyze").start(this::run);
+            round = SqlThreads.unstarted("auto-analyze", this::run);
+            round.start();
         }
     }
 

@@ -8,14 +8,16 @@ import dev.mainstay.sql.execute.parallel.RangeServer;
 import dev.mainstay.sql.service.ScanHelpers;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.statemachine.mvcc.ByteSink;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Carries the ranges of parallel scans between members, among the requests about sessions. A
 /// request begins with the sender's build, because only the same code is certain to compute the
@@ -46,7 +48,7 @@ record ScanRangeCalls(Gateway gateway, LeaderLink link) implements ScanHelpers {
                 if (rows != null) {
                     return new ByteSink(1 + rows.length).int8(COMPUTED).raw(rows).toByteArray();
                 }
-            } catch (RuntimeException | StackOverflowError e) {
+            } catch (RuntimeException | Error e) {
                 LOG.debug("a range of another member's scan is declined", e);
             }
             return new byte[] {DECLINED};

@@ -4,13 +4,16 @@ import dev.mainstay.server.kv.SqlUsers;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.StoredRoles;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.statemachine.mvcc.ReadView;
-import java.util.HashMap;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.util.HashMap;
+import java.util.Map;
 
 /// Presents SQL's roles to the etcd API as users: reads them from the store, and changes them by
 /// running SQL statements.
@@ -110,14 +113,15 @@ public final class SqlAccounts implements SqlUsers {
 
     /// Runs a statement as the superuser, routed to the leader.
     private void run(String statement) throws Refused {
-        try (var session =
-                running().openInternal(new DiscardingClient(), Map.of("ha.route", "leader"))) {
-            try {
-                session.query(statement);
-                session.sync();
-            } catch (SqlException e) {
-                throw session.fail(e);
-            }
+        var running = running();
+        try {
+            SqlThreads.run(
+                    "sql-accounts",
+                    () ->
+                            running.executeInternal(
+                                    new DiscardingClient(),
+                                    Map.of("ha.route", "leader"),
+                                    statement));
         } catch (SqlException e) {
             throw refused(e);
         }

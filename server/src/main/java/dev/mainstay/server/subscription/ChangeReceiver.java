@@ -2,16 +2,19 @@ package dev.mainstay.server.subscription;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.session.SubscriptionSession;
 import dev.mainstay.sql.session.SubscriptionStatus;
+
+import org.jspecify.annotations.Nullable;
+import org.postgresql.copy.CopyDual;
+
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import org.postgresql.copy.CopyDual;
 
 /// Reads the replication stream into a bounded queue, on a thread of its own. The thread also sends
 /// the status updates, so the publisher hears from us while the worker waits for a lock or a
@@ -67,7 +70,7 @@ final class ChangeReceiver implements AutoCloseable {
                 timeoutMillis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         publisher.setTimeout(timeoutMillis);
         stream = publisher.startReplication(session.position());
-        thread = Thread.ofPlatform().daemon().name("subscription-receiver").unstarted(this::run);
+        thread = SqlThreads.unstarted("subscription-receiver", this::run);
     }
 
     void start() {
@@ -105,7 +108,7 @@ final class ChangeReceiver implements AutoCloseable {
             receiveAll();
         } catch (SQLException e) {
             ended = PublisherConnection.failure(what, e);
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException | Error e) {
             ended = new SqlException(SqlState.CONNECTION_FAILURE, what + ": " + e);
         } catch (InterruptedException _) {
             ended = SubscriptionWorker.stopped();

@@ -4,19 +4,22 @@ import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.SubscriptionSession;
 import dev.mainstay.sql.subscription.SubscriptionStore.Errors;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Runs one version of a subscription on a thread of its own, until it is stopped. Each attempt
 /// reads the stored position, checks the publisher's slot, copies the tables that need it, and
@@ -57,7 +60,7 @@ final class SubscriptionWorker {
     SubscriptionWorker(Sessions sessions, Subscription subscription) {
         this.sessions = sessions;
         this.subscription = subscription;
-        thread = Thread.ofPlatform().daemon().name("subscription").unstarted(this::run);
+        thread = SqlThreads.unstarted("subscription", this::run);
     }
 
     static long micros() {
@@ -128,7 +131,7 @@ final class SubscriptionWorker {
                             "the worker of {} is started again later: {}",
                             subscription,
                             e.getMessage());
-        } catch (InterruptedException | RuntimeException | AssertionError e) {
+        } catch (InterruptedException | RuntimeException | Error e) {
             // The store closes under a running worker when the node stops.
             if (!isStopped()) {
                 LOG.warn("the worker of {} has failed, and is started again", subscription, e);
@@ -161,9 +164,9 @@ final class SubscriptionWorker {
             return stream(local, () -> isComplete || System.nanoTime() - retryAt < 0, isComplete);
         } catch (SqlException e) {
             return fail(local, e);
-        } catch (RuntimeException | AssertionError e) {
-            var error = new SqlException(SqlState.INTERNAL_ERROR, "internal error: " + e);
-            if (!isStopped() && !describe(error).equals(lastReported)) {
+        } catch (RuntimeException | Error e) {
+            var error = SqlException.of(e);
+            if (error.getCause() != null && !isStopped() && !describe(error).equals(lastReported)) {
                 LOG.error("the worker of {} failed in a way that it should not", subscription, e);
             }
             return fail(local, error);

@@ -1,6 +1,9 @@
 package dev.mainstay.server.telemetry;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+
+import dev.mainstay.sql.memory.SqlThreads;
+
 import io.grpc.ServerInterceptor;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -16,6 +19,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -175,7 +179,11 @@ public final class Metrics implements Gauges {
 
     /// Returns all metrics. A metric that its source has dropped is unregistered: the last value of
     /// a removed member would keep an alert firing, and hide a successor with the same name.
-    public synchronized String scrape() {
+    public String scrape() {
+        return SqlThreads.call("metrics", this::collect);
+    }
+
+    private synchronized String collect() {
         refreshes.forEach(Runnable::run);
         var current = new HashMap<String, Number>();
         for (var source : sources) {

@@ -1,8 +1,10 @@
 package dev.mainstay.sql.memory;
 
 import com.sun.management.ThreadMXBean;
+
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
+
 import java.lang.management.ManagementFactory;
 
 /// One session as [NodeHeap] sees it: a holder of memory that can be forced to free it. The
@@ -140,6 +142,14 @@ public final class HeapUser {
 
     boolean isCaller() {
         return state != State.IDLE && thread == Thread.currentThread().threadId();
+    }
+
+    /// Returns whether `other` is at work inside this user's work, on the same thread.
+    boolean encloses(HeapUser other) {
+        return state != State.IDLE
+                && other.state != State.IDLE
+                && thread == other.thread
+                && allocatedAtBegin < other.allocatedAtBegin;
     }
 
     public boolean isStopped() {

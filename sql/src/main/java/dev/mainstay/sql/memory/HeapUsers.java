@@ -1,11 +1,12 @@
 package dev.mainstay.sql.memory;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /// The sessions that share a heap, and the choice of victims when it is full: the sessions that
 /// hold the most. Thread-safe, but [#evict] and [#isEvicting] need the lock of [NodeHeap].
@@ -45,7 +46,16 @@ final class HeapUsers {
 
     /// Returns the session that the calling thread works for, or null.
     @Nullable HeapUser caller() {
-        return users.stream().filter(HeapUser::isCaller).findAny().orElse(null);
+        return users.stream()
+                .filter(HeapUser::isCaller)
+                .filter(this::isInnermost)
+                .findAny()
+                .orElse(null);
+    }
+
+    /// Only the innermost user of a thread notices that it is stopped.
+    private boolean isInnermost(HeapUser user) {
+        return users.stream().noneMatch(user::encloses);
     }
 
     /// Forgets earlier refusals, because the heap has room again.
@@ -96,14 +106,16 @@ final class HeapUsers {
     /// allocated.
     private List<Holding> holdings(long used, long request) {
         var measured = new ArrayList<Holding>();
+        var caller = caller();
         long unexplained = used - max / OWN_PART;
         for (var user : users) {
-            long allocated = Math.max(0, user.allocated() - SMALL_STATEMENT_BYTES);
+            long allocated =
+                    isInnermost(user) ? Math.max(0, user.allocated() - SMALL_STATEMENT_BYTES) : 0;
             var size = user.measure();
             long bytes =
                     size.isWhole() ? size.bytes() : Math.max(size.bytes(), max / UNMEASURED_PART);
             unexplained -= size.isWhole() ? bytes : used;
-            measured.add(new Holding(user, bytes + (user.isCaller() ? request : 0), allocated));
+            measured.add(new Holding(user, bytes + (user.equals(caller) ? request : 0), allocated));
         }
         long hidden = Math.max(0, unexplained);
         return measured.stream()

@@ -1,6 +1,7 @@
 /// Limits the memory of SQL on a node's heap, which all sessions share with the store and the log.
 /// Start at [NodeHeap]. [ForcedCollection] finds out how much of the heap is live. [CheckedText]
-/// and [CheckedByteStream] ask for room before they copy a large value.
+/// and [CheckedByteStream] ask for room before they copy a large value. [SqlThreads] gives all SQL
+/// code the same stack, and [Containment] treats work outside a session like a statement.
 @NullMarked
 package dev.mainstay.sql.memory;
 

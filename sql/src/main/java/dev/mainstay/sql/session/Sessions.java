@@ -11,6 +11,7 @@ import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.TransactionManager;
+
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -121,6 +122,19 @@ public final class Sessions implements Backends, AutoCloseable {
                 open(new Login(superuser.name(), true, now.databases().getFirst().name()), client);
         settings.forEach(session.settings()::setDefault);
         return session;
+    }
+
+    /// Runs one statement in a session of [#openInternal].
+    public void executeInternal(
+            SessionClient client, Map<String, String> settings, String statement) {
+        try (var session = openInternal(client, settings)) {
+            try {
+                session.query(statement);
+                session.sync();
+            } catch (SqlException e) {
+                throw session.fail(e);
+            }
+        }
     }
 
     /// Counts the open sessions that pass a test, without those of the console.

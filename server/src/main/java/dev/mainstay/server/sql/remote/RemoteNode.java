@@ -4,19 +4,24 @@ import dev.mainstay.server.sql.remote.LinkProtocol.Op;
 import dev.mainstay.server.sql.remote.LinkProtocol.ResponseCode;
 import dev.mainstay.server.sql.remote.RemoteSessionService.Service;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.memory.Containment;
+import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
+
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The server side of another node's [LinkStream]. One thread handles the requests in order, so a
 /// released lock is free for the next request. Requests that may block run on threads of their own.
@@ -131,7 +136,7 @@ final class RemoteNode implements StreamObserver<byte[]> {
             case SEQUENCE -> {
                 service.commitAwaited().run();
                 var question = in.raw(in.remaining());
-                later(number, () -> service.sequences().apply(question));
+                contained(number, () -> service.sequences().apply(question));
             }
             case PROGRESS -> {
                 long flushed = in.int64();
@@ -141,7 +146,7 @@ final class RemoteNode implements StreamObserver<byte[]> {
             case VIEW -> later(number, () -> views.serve(in));
             case SESSIONS -> {
                 var question = in.raw(in.remaining());
-                later(number, () -> service.sessions().apply(question));
+                contained(number, () -> service.sessions().apply(question));
             }
             case LEASE -> respond(number, () -> locks.renewLease(in));
             case BLOCKERS -> respond(number, () -> blockers((int) in.int64()));
@@ -181,6 +186,22 @@ final class RemoteNode implements StreamObserver<byte[]> {
         Thread.ofVirtual().name("sql-remote-request").start(() -> respond(number, work));
     }
 
+    /// Like [#later], for a request that touches users' values or definitions.
+    private void contained(long number, Supplier<byte[]> work) {
+        Runnable request = () -> Containment.run(() -> respond(number, work));
+        orFail(
+                number,
+                () -> SqlThreads.execute("sql-remote-request", () -> orFail(number, request)));
+    }
+
+    private void orFail(long number, Runnable step) {
+        try {
+            step.run();
+        } catch (SqlException e) {
+            fail(number, e);
+        }
+    }
+
     /// Runs a request and sends its response, unless the result is [#DEFERRED].
     private void respond(long number, Supplier<byte[]> work) {
         try {
@@ -191,14 +212,21 @@ final class RemoteNode implements StreamObserver<byte[]> {
         } catch (LostException _) {
             responses.add(head(number, ResponseCode.LOST).toByteArray());
         } catch (SqlException e) {
-            responses.add(
-                    head(number, ResponseCode.FAILED)
-                            .text(e.state().name())
-                            .text(String.valueOf(e.getMessage()))
-                            .text(Objects.requireNonNullElse(e.fields().detail(), ""))
-                            .text(Objects.requireNonNullElse(e.fields().hint(), ""))
-                            .toByteArray());
+            fail(number, e);
         }
+    }
+
+    private void fail(long number, SqlException error) {
+        if (error.getCause() != null) {
+            LOG.error("another node's request failed in a way that it should not", error);
+        }
+        responses.add(
+                head(number, ResponseCode.FAILED)
+                        .text(error.state().name())
+                        .text(String.valueOf(error.getMessage()))
+                        .text(Objects.requireNonNullElse(error.fields().detail(), ""))
+                        .text(Objects.requireNonNullElse(error.fields().hint(), ""))
+                        .toByteArray());
     }
 
     private static ByteSink head(long number, ResponseCode code) {

@@ -6,17 +6,20 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.StepStatistics;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.plan.tree.Fragment;
 import dev.mainstay.sql.plan.tree.Gather;
 import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
 
 /// The input of an aggregate or a top-N sort that runs in parallel; PostgreSQL's counterpart is
 /// `nodeGather.c`. Belongs to the session's thread, which computes ranges like any worker.
@@ -170,8 +173,8 @@ public final class GatherRows implements Rows {
         }
     }
 
-    /// Starts a virtual thread for each request that may be in flight. Nobody waits for these
-    /// threads to end, so they use nothing that [#close] changes.
+    /// Starts a thread for each request that may be in flight. Nobody waits for these threads to
+    /// end, so they use nothing that [#close] changes.
     private void askNodes() {
         var request = RangeRequest.encode(fragment, execution);
         if (request == null) {
@@ -204,7 +207,12 @@ public final class GatherRows implements Rows {
                     };
             for (int count = 0; count <= gather.workers(); count++) {
                 asked.addAwaited(awaited);
-                Thread.ofVirtual().name("sql-scan-range").start(lane);
+                try {
+                    SqlThreads.execute("sql-scan-range", lane);
+                } catch (SqlException _) {
+                    // The system has no thread left, so this node reads the ranges.
+                    asked.addAwaited(-awaited);
+                }
             }
         }
     }

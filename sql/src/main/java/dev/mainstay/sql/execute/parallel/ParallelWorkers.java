@@ -1,24 +1,23 @@
 package dev.mainstay.sql.execute.parallel;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.memory.SqlThreads;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /// The threads of parallel scans, which all sessions of the process share. Nothing waits for a
 /// worker: whoever gets none does the work itself. Thread-safe.
 final class ParallelWorkers {
 
     private static final AtomicInteger RUNNING = new AtomicInteger();
-    private static final ExecutorService THREADS =
-            Executors.newCachedThreadPool(
-                    Thread.ofPlatform().daemon().name("sql-worker-", 0).factory());
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
     private ParallelWorkers() {}
@@ -34,15 +33,17 @@ final class ParallelWorkers {
             return null;
         }
         try {
-            return THREADS.submit(() -> {
-                try {
-                    work.run();
-                } finally {
-                    NodeHeap.OF_PROCESS.done();
-                    RUNNING.decrementAndGet();
-                }
-            });
-        } catch (OutOfMemoryError _) {
+            return SqlThreads.submit(
+                    "sql-worker",
+                    () -> {
+                        try {
+                            work.run();
+                        } finally {
+                            NodeHeap.OF_PROCESS.done();
+                            RUNNING.decrementAndGet();
+                        }
+                    });
+        } catch (SqlException _) {
             // The system has no thread left.
             RUNNING.decrementAndGet();
             return null;

@@ -3,14 +3,17 @@ package dev.mainstay.sql.execute.parallel;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.store.PortableRows;
+import dev.mainstay.sql.memory.Containment;
 import dev.mainstay.sql.plan.tree.Fragment;
 import dev.mainstay.sql.service.ScanHelpers;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// The messages by which another node computes one range. A request has everything that the rows
 /// depend on, so the other node needs no session: privileges were checked by the asking node, and
@@ -64,8 +67,8 @@ final class RangeRequest {
                         .blob(Objects.requireNonNull(keys.to()).bytes());
         try {
             var answer = helpers.scanRange(member, request.toByteArray());
-            return answer == null ? null : decodeRows(answer);
-        } catch (SqlException | StackOverflowError _) {
+            return answer == null ? null : Containment.call(() -> decodeRows(answer));
+        } catch (SqlException _) {
             return null;
         }
     }

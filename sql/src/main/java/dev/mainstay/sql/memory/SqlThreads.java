@@ -1,0 +1,92 @@
+package dev.mainstay.sql.memory;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.statemachine.storage.StorageFailure;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
+
+/// Makes every thread that touches users' values or definitions. Thread-safe.
+///
+/// All of these threads have the same stack, so what one of them could store, any other can read.
+/// An error that escapes from one ends that thread and not the node ([#isSurvivable]). Work outside
+/// a session gets a session's memory checks from [Containment].
+public final class SqlThreads {
+
+    /// Limits how deeply statements and values can nest. Idle threads do not touch the memory. It
+    /// stays below 2 MB, where the system could allocate a huge page at the first touch.
+    private static final long STACK_BYTES = 1_900 << 10;
+
+    private static final String IDLE = "sql-idle";
+    private static final ExecutorService POOL =
+            Executors.newCachedThreadPool(work -> unstarted(IDLE, work));
+
+    private SqlThreads() {}
+
+    private static final class SqlThread extends Thread {
+        SqlThread(String name, Runnable work) {
+            super(null, work, name, STACK_BYTES, false);
+        }
+    }
+
+    /// Returns a new daemon thread, for work that lasts.
+    public static Thread unstarted(String name, Runnable work) {
+        var thread = new SqlThread(name, work);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /// Starts work on an idle thread, or on a new one. Throws 53200 if the system has no thread
+    /// left.
+    public static void execute(String name, Runnable work) {
+        try {
+            POOL.execute(() -> {
+                Thread.currentThread().setName(name);
+                work.run();
+                Thread.currentThread().setName(IDLE);
+            });
+        } catch (OutOfMemoryError e) {
+            throw SqlException.of(e);
+        }
+    }
+
+    /// Like [#execute], and returns a future that holds whatever the work throws.
+    public static Future<?> submit(String name, Runnable work) {
+        var task = new FutureTask<>(work, true);
+        execute(name, task);
+        return task;
+    }
+
+    /// Runs work in a [Containment] and waits for its result. It is for callers on other kinds of
+    /// threads, such as the virtual threads of HTTP and gRPC.
+    public static <T> T call(String name, Supplier<T> work) {
+        try {
+            return CompletableFuture.supplyAsync(
+                            () -> Containment.call(work), task -> execute(name, task))
+                    .join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        }
+    }
+
+    /// Like [#call], for work without a result.
+    public static void run(String name, Runnable work) {
+        var _ =
+                call(
+                        name,
+                        () -> {
+                            work.run();
+                            return work;
+                        });
+    }
+
+    /// Returns whether the node can go on after a thread has died of this failure.
+    public static boolean isSurvivable(Thread thread, Throwable failure) {
+        return thread instanceof SqlThread && !(failure instanceof StorageFailure);
+    }
+}
