@@ -3,10 +3,12 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.TxnId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
-import org.jspecify.annotations.Nullable;
 
 /// The effects of a large transaction, merged by key from its write buffer and its read set.
 record BufferedEffects(WriteBuffer buffer, ReadSet readSet) implements SpilledEffects {
@@ -67,14 +69,15 @@ record BufferedEffects(WriteBuffer buffer, ReadSet readSet) implements SpilledEf
         if (!isLarge) {
             readSet.keys().forEachRemaining(relied::add);
         }
-        privateRanges.finish(writes, relied, readSet.ranges());
+        var ranges = readSet.ranges.forCommit();
+        privateRanges.finish(writes, relied, ranges);
         return new ReplicatedStore.Effects(
                 new TxnId(0, id),
-                readSet.rangesAt(),
+                ranges.isEmpty() ? 0 : readSet.ranges.since().revision(),
                 0,
                 writes,
                 relied,
-                readSet.ranges(),
+                ranges,
                 null,
                 0,
                 isLarge ? this : null);

@@ -1,30 +1,192 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.statemachine.mvcc.ByteSink;
+import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import dev.mainstay.statemachine.mvcc.Position;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 
-/// Keeps the ranges of a read set few and short enough for memory and for one command, as
-/// PostgreSQL promotes predicate locks. Coarser ranges can only add serialization failures.
+/// The ranges of a read set. Not thread-safe.
+///
+/// Ranges that are too many for the heap and for one command move to a temporary file, and a few
+/// coarse ranges cover them from then on. [RangeValidation] checks the exact ranges, so the coarse
+/// ones can conflict only with what is committed while the commit is on its way.
 final class ReadRanges {
-
-    /// A read set is coarsened when it has so many ranges.
-    static final int COUNT_MAX = 8_192;
 
     /// The length of the prefix that the keys of one table or index share.
     private static final int STORAGE_PREFIX = 1 + Integer.BYTES;
 
-    /// The longest bound of a range. With [#COUNT_MAX], it limits the ranges to 4 MB.
+    /// The longest bound of a coarse range, if longer bounds take too much room.
     private static final int BOUND_BYTES_MAX = 256;
 
-    private ReadRanges() {}
+    /// The heap bytes of a range, beside its bounds.
+    private static final int OVERHEAD = 100;
+
+    private final long heapLimit;
+
+    /// The exact ranges that are not in the file.
+    private List<KeyRange> exact = new ArrayList<>();
+
+    /// Ranges that cover those in the file.
+    private List<KeyRange> coarse = List.of();
+
+    private @Nullable TempFile file;
+
+    /// The lengths of the file's blocks.
+    private final List<Integer> blocks = new ArrayList<>(0);
+
+    /// How many more bytes of ranges may be added before the next [#shrink].
+    private long room;
+
+    /// The position since which no range may have changed.
+    private Position since = Position.EMPTY;
+
+    /// A savepoint.
+    record State(int count, Position since) {}
+
+    /// @param heapLimit the bytes of ranges on the heap, and so in the commit, at which they spill
+    ReadRanges(long heapLimit) {
+        this.heapLimit = heapLimit;
+        room = heapLimit;
+    }
+
+    /// Adds a range that was read at a position, and that [#rollbackTo] may remove.
+    void add(KeyRange range, Position position) {
+        since = isEmpty() || position.revision() < since.revision() ? position : since;
+        exact.add(range);
+    }
+
+    /// Adds a range that stays until the transaction ends.
+    void addScanned(KeyRange range, Position position) {
+        add(range, position);
+        room -= bytes(range);
+        if (room < 0) {
+            shrink();
+        }
+    }
+
+    private void shrink() {
+        exact = union(exact);
+        if (bytes(exact) + bytes(coarse) > heapLimit * 3 / 4) {
+            spill();
+            coarse = coarsen(forCommit());
+            exact = new ArrayList<>();
+        }
+        long used = bytes(exact) + bytes(coarse);
+        // The ranges of different tables are never joined, and may exceed the limit.
+        room = Math.max(heapLimit - used, used / 3);
+    }
+
+    private void spill() {
+        var block = new ByteSink(1 << 10);
+        for (var range : exact) {
+            var to = range.to();
+            block.blob(range.from().bytes()).blob(to == null ? new byte[0] : to.bytes());
+        }
+        file = file == null ? TempFile.ofNode() : file;
+        file.append(block.toByteArray(), block.size());
+        blocks.add(block.size());
+    }
+
+    boolean isEmpty() {
+        return exact.isEmpty() && coarse.isEmpty();
+    }
+
+    /// Returns whether [#forCommit] may cover keys that were not read.
+    boolean isCoarse() {
+        return !coarse.isEmpty();
+    }
+
+    /// Returns a new list of ranges that cover all that were read.
+    List<KeyRange> forCommit() {
+        var all = new ArrayList<>(exact);
+        all.addAll(coarse);
+        return all;
+    }
+
+    Position since() {
+        return since;
+    }
+
+    /// Returns whether one of the keys lies in a range that was read.
+    boolean containsAny(NavigableSet<Key> keys) {
+        if (containsAny(exact, keys)) {
+            return true;
+        }
+        if (file == null || !containsAny(coarse, keys)) {
+            return false;
+        }
+        long offset = 0;
+        for (int length : blocks) {
+            Interrupts.check();
+            var block = new byte[length];
+            file.read(offset, block, length);
+            offset += length;
+            if (containsAny(decode(new ByteSource(block)), keys)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean containsAny(List<KeyRange> ranges, NavigableSet<Key> keys) {
+        for (var range : ranges) {
+            var first = keys.ceiling(range.from());
+            if (first != null && range.contains(first)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static List<KeyRange> decode(ByteSource block) {
+        var ranges = new ArrayList<KeyRange>();
+        while (block.remaining() > 0) {
+            var from = Key.wrap(block.blob());
+            var to = block.blob();
+            ranges.add(new KeyRange(from, to.length == 0 ? null : Key.wrap(to)));
+        }
+        return ranges;
+    }
+
+    State mark() {
+        return new State(exact.size(), since);
+    }
+
+    /// Removes the ranges that were added since a savepoint. Not after [#addScanned].
+    void rollbackTo(State state) {
+        exact.subList(state.count, exact.size()).clear();
+        since = state.since;
+    }
+
+    void close() {
+        if (file != null) {
+            file.close();
+        }
+    }
+
+    private static long bytes(List<KeyRange> ranges) {
+        return ranges.stream().mapToLong(ReadRanges::bytes).sum();
+    }
+
+    private static long bytes(KeyRange range) {
+        var to = range.to();
+        return (long) OVERHEAD + range.from().length() + (to == null ? 0 : to.length());
+    }
 
     /// Returns a range with short bounds that covers the given one.
-    static KeyRange shorten(KeyRange range) {
+    private static KeyRange shorten(KeyRange range) {
         var from = range.from();
         var to = range.to();
         return new KeyRange(
@@ -45,12 +207,28 @@ final class ReadRanges {
         return Key.wrap(above);
     }
 
-    /// Returns ranges that cover the given ones. Ranges that overlap are joined. If that leaves too
-    /// many, neighbours within one table or index are joined in pairs.
-    static List<KeyRange> coarsen(List<KeyRange> ranges) {
-        var sorted = ranges.stream().sorted(Comparator.comparing(KeyRange::from)).toList();
-        var exact = join(sorted, false);
-        return exact.size() > COUNT_MAX / 2 ? join(exact, true) : exact;
+    /// Returns ranges that cover the given ones in half of the heap limit, if they can. Neighbours
+    /// within one table or index are joined in pairs, and only then are long bounds cut.
+    private List<KeyRange> coarsen(List<KeyRange> ranges) {
+        var joined = union(ranges);
+        while (bytes(joined) > heapLimit / 2) {
+            var fewer = join(joined, true);
+            if (fewer.size() == joined.size()) {
+                return union(joined.stream().map(ReadRanges::shorten).toList());
+            }
+            joined = fewer;
+        }
+        return joined;
+    }
+
+    /// Returns the same keys as ranges that are sorted, not empty, and do not overlap.
+    static List<KeyRange> union(List<KeyRange> ranges) {
+        var sorted =
+                ranges.stream()
+                        .filter(range -> !range.isEmpty())
+                        .sorted(Comparator.comparing(KeyRange::from))
+                        .toList();
+        return join(sorted, false);
     }
 
     private static List<KeyRange> join(List<KeyRange> sorted, boolean joinsPairs) {

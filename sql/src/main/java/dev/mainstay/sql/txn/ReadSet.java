@@ -7,15 +7,16 @@ import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /// The keys and ranges that a transaction depends on. They travel with its commit and are validated
@@ -33,29 +34,24 @@ public final class ReadSet {
     private final WriteBuffer buffer;
     private final PrivateRanges privateRanges;
     private final SpillMap keys;
-    private List<KeyRange> ranges = new ArrayList<>();
-
-    /// The number of ranges at which they are next coarsened.
-    private int rangesMax = ReadRanges.COUNT_MAX;
-
-    /// The revision since which no range may have changed.
-    private long rangesAt;
+    final ReadRanges ranges;
 
     /// The expectations that replace others; see [#renew].
     private final Map<Expect, Expect> renewals = new HashMap<>();
 
     /// A savepoint of the read set.
-    record State(long keys, int ranges, long rangesAt) {}
+    record State(long keys, ReadRanges.State ranges) {}
 
     /// @param privateRanges ranges that no other transaction can change, and that need no
     ///   validation
-    /// @param heapLimit the bytes of keys on the heap at which they spill
+    /// @param heapLimit the bytes of keys, and of ranges, on the heap at which they spill
     ReadSet(
             ReplicatedStore store,
             WriteBuffer buffer,
             PrivateRanges privateRanges,
             long heapLimit) {
         keys = new SpillMap(heapLimit, TempFile::ofNode);
+        ranges = new ReadRanges(heapLimit);
         this.store = store;
         this.buffer = buffer;
         this.privateRanges = privateRanges;
@@ -93,7 +89,7 @@ public final class ReadSet {
     /// Makes the commit fail with 40001 if anything in the range changes from now on.
     public void expectUnchanged(byte[] from, byte[] to) {
         try (var now = store.open()) {
-            addRange(new KeyRange(Key.wrap(from), Key.wrap(to)), now.position().revision());
+            ranges.add(new KeyRange(Key.wrap(from), Key.wrap(to)), now.position());
         }
     }
 
@@ -158,15 +154,14 @@ public final class ReadSet {
     }
 
     State mark() {
-        return new State(keys.mark(), ranges.size(), rangesAt);
+        return new State(keys.mark(), ranges.mark());
     }
 
     /// Removes everything that was added since the savepoint. Not for SERIALIZABLE, whose ranges
     /// may have been coarsened.
     void rollbackTo(State state) {
         keys.rollbackTo(state.keys);
-        ranges.subList(state.ranges, ranges.size()).clear();
-        rangesAt = state.rangesAt;
+        ranges.rollbackTo(state.ranges);
     }
 
     /// Updates an expectation after this transaction itself caused the key's new revision.
@@ -176,29 +171,17 @@ public final class ReadSet {
         }
     }
 
-    /// Adds a range that a SERIALIZABLE transaction has scanned at `revision`.
-    void addScanned(KeyRange range, long revision) {
-        if (privateRanges.contains(range.from().bytes())) {
-            return;
+    /// Adds a range that a SERIALIZABLE transaction has scanned at a position.
+    void addScanned(KeyRange range, Position position) {
+        if (!privateRanges.contains(range.from().bytes())) {
+            ranges.addScanned(range, position);
         }
-        addRange(ReadRanges.shorten(range), revision);
-        if (ranges.size() >= rangesMax) {
-            ranges = ReadRanges.coarsen(ranges);
-            rangesMax = Math.max(ReadRanges.COUNT_MAX, ranges.size() * 3 / 2);
-        }
-    }
-
-    /// Expects that the range has not changed since `revision`.
-    private void addRange(KeyRange range, long revision) {
-        rangesAt = ranges.isEmpty() ? revision : Math.min(rangesAt, revision);
-        ranges.add(range);
     }
 
     /// Whether the transaction has read this key, alone or as part of a range.
     boolean covers(byte[] key) {
-        var stored = Key.wrap(key);
         return keys.findTag(key, SpillMap.NEWEST) != SpillMap.NO_TAG
-                || ranges.stream().anyMatch(range -> range.contains(stored));
+                || ranges.containsAny(new TreeSet<>(List.of(Key.wrap(key))));
     }
 
     /// Returns the expectation of each key, in ascending order.
@@ -239,13 +222,6 @@ public final class ReadSet {
 
     void close() {
         keys.close();
-    }
-
-    List<KeyRange> ranges() {
-        return ranges;
-    }
-
-    long rangesAt() {
-        return rangesAt;
+        ranges.close();
     }
 }

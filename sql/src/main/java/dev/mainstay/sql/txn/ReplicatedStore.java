@@ -290,6 +290,23 @@ public interface ReplicatedStore {
                     other, readAt, term, writes, expects, ranges, null, 0, spilled, intents);
         }
 
+        /// Returns these effects with ranges that are known to be unchanged up to a revision.
+        Effects validatedUpTo(long revision) {
+            return ranges.isEmpty()
+                    ? this
+                    : new Effects(
+                            id,
+                            revision,
+                            lockTerm,
+                            writes,
+                            expects,
+                            ranges,
+                            purged,
+                            timeoutMillis,
+                            spilled,
+                            intents);
+        }
+
         Effects within(long millis) {
             return new Effects(
                     id, readAt, lockTerm, writes, expects, ranges, purged, millis, spilled,

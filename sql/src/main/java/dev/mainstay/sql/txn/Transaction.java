@@ -221,8 +221,7 @@ public final class Transaction {
             return merged(ahead, now.command(), from, to, isDescending);
         }
         if (isolation == Isolation.SERIALIZABLE && !isReadOnly) {
-            long revision = now.view().position().revision();
-            readSet.addScanned(range(from, to), revision);
+            readSet.addScanned(range(from, to), now.view().position());
         }
         return merged(now.view(), now.command(), from, to, isDescending);
     }

@@ -5,15 +5,20 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.ReplicatedStore.CommitResult;
 import dev.mainstay.sql.txn.ReplicatedStore.Effects;
 import dev.mainstay.statemachine.command.TxnId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Commits one transaction under the protection of its locks, and retries if the leader changes
 /// meanwhile. Runs on the session's thread.
 final class TransactionCommit {
     /// The most terms in which one commit is tried.
     private static final int TERMS_MAX = 5;
+
+    /// How often a commit is proposed whose conflicts may be false; see [RangeValidation].
+    private static final int TRIES_MAX = 10;
 
     private final ReplicatedStore store;
     private final LocalTransactionIds ids;
@@ -70,11 +75,25 @@ final class TransactionCommit {
         if (transaction.recency().isLocal()) {
             store.replay().checkIsNewest();
         }
+        var ranges = transaction.readSet().ranges;
+        var snapshots = transaction.snapshots();
+        var snapshot = ranges.isEmpty() || snapshots.isExpired() ? null : snapshots.view();
+        try (var validation = new RangeValidation(store, ranges, snapshot)) {
+            for (int i = 1; !tryCommit(effects, validation, log); i++) {
+                if (i == TRIES_MAX || !validation.mayBeFalseConflict() || !takeNextId()) {
+                    throw conflict();
+                }
+            }
+        }
+    }
+
+    /// Returns false if the log has reported a conflict of the commit itself.
+    private boolean tryCommit(
+            Effects effects, RangeValidation validation, Function<Effects, CommitResult> log) {
         boolean canStage = store.allows(Feature.LARGE_TRANSACTIONS);
         if (!canStage || !IntentStaging.isNeeded(effects, attempt == null, store)) {
             try {
-                proposeInAnyTerm(effects, log);
-                return;
+                return proposeInAnyTerm(effects, validation, log);
             } catch (SqlException e) {
                 // A few keys may replace more than one entry can, which only the log finds out.
                 if (e.state() != SqlState.PROGRAM_LIMIT_EXCEEDED || !canStage || !takeNextId()) {
@@ -82,42 +101,50 @@ final class TransactionCommit {
                 }
             }
         }
-        proposeWithIntents(effects, log);
+        return proposeWithIntents(effects, validation, log);
     }
 
     /// Stages before the locks are fenced, and only once: intents outlast a change of leader.
-    private void proposeWithIntents(Effects effects, Function<Effects, CommitResult> log) {
+    private boolean proposeWithIntents(
+            Effects effects, RangeValidation validation, Function<Effects, CommitResult> log) {
         var staging = new IntentStaging(store);
         try {
-            var rest = staging.stage(effects);
+            // A long validation comes first, because the leader discards intents that do not grow.
+            var rest = isValid(validation) ? staging.stage(effects) : null;
             if (rest == null) {
                 throw conflict();
             }
-            proposeInAnyTerm(rest, log);
+            return proposeInAnyTerm(rest, validation, log);
         } finally {
             // Even success may be that of another attempt with the same idempotency key.
             staging.discard();
         }
     }
 
-    private void proposeInAnyTerm(Effects effects, Function<Effects, CommitResult> log) {
+    private boolean proposeInAnyTerm(
+            Effects effects, RangeValidation validation, Function<Effects, CommitResult> log) {
         for (int i = 1; ; i++) {
+            if (!isValid(validation)) {
+                throw conflict();
+            }
             var id = id();
             long term =
                     transaction.locks.fence(
                             transaction.session.inCluster, transaction.number.get(), id);
-            switch (log.apply(effects.under(id, term))) {
-                case COMMITTED -> {
-                    return;
-                }
-                case CONFLICT -> throw conflict();
-                case WRONG_TERM -> {
-                    if (i == TERMS_MAX || !takeNextId()) {
-                        throw OwnedLocks.lost();
-                    }
-                }
+            var result = log.apply(effects.validatedUpTo(validation.revision()).under(id, term));
+            if (result != CommitResult.WRONG_TERM) {
+                return result == CommitResult.COMMITTED;
+            }
+            if (i == TERMS_MAX || !takeNextId()) {
+                throw OwnedLocks.lost();
             }
         }
+    }
+
+    /// The ranges do not matter once another attempt with the same idempotency key has committed.
+    private boolean isValid(RangeValidation validation) {
+        return validation.advance()
+                || (attempt != null && store.status(attempt.id()) == TransactionStatus.COMMITTED);
     }
 
     /// Takes a new id after the log has refused the commit, as when another node leads; the log

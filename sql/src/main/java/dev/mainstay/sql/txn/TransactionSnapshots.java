@@ -2,12 +2,14 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// The snapshots of one transaction: that of the current statement, and those of suspended portals,
 /// of open large objects, and of statements that are calling a function. Not thread-safe.
@@ -52,6 +54,11 @@ public final class TransactionSnapshots {
     /// Whether the snapshot that REPEATABLE READ and SERIALIZABLE keep has been taken.
     boolean hasBegun() {
         return (current != null && !isProvisional) || isExpired;
+    }
+
+    /// Whether the snapshot was taken away, so that [#current] fails.
+    boolean isExpired() {
+        return isExpired;
     }
 
     /// Lets the next statement replace the current view, at any isolation level.

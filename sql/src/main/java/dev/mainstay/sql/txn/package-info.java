@@ -14,8 +14,8 @@
 ///   [TablesInUse], [SessionLocks], [SlotLock], [RowLockMode], [LockWait].
 /// - Locks of the node: [LocalLockOwners], [LeaderLocks], [Annulment], [DescriptorRenewals]. The
 ///   lock table itself is in `txn.lock`.
-/// - Committing: [TransactionCommit], [CommitCommands], [IntentStaging], [InternalCommits],
-///   [IdempotentAttempts], [SyncStandbyRule].
+/// - Committing: [TransactionCommit], [RangeValidation], [CommitCommands], [IntentStaging],
+///   [InternalCommits], [IdempotentAttempts], [SyncStandbyRule].
 /// - Asynchronous commit: [AsyncCommits], [AsyncCommitWindow], [SessionAsyncCommits].
 /// - Ids: [TransactionId], [LocalTransactionIds], [TransactionStatus].
 @NullMarked

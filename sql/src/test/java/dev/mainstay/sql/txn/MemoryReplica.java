@@ -19,6 +19,8 @@ import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.IntentSet;
+import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 
@@ -29,12 +31,14 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -53,6 +57,7 @@ public final class MemoryReplica implements ReplicatedStore {
     private final AtomicLong terms;
 
     private final AtomicBoolean losesNextAnswer = new AtomicBoolean();
+    private final AtomicReference<Runnable> beforeNextCommit = new AtomicReference<>(() -> {});
     private final AtomicLong ingests = new AtomicLong();
     private final AtomicLong proofs = new AtomicLong();
 
@@ -360,6 +365,29 @@ public final class MemoryReplica implements ReplicatedStore {
                         new TxnId(0, newId()), store.position().revision(), revision));
     }
 
+    /// Moves the recent bound to the newest revision, as 65 MB of other commits would.
+    public void passRecentBound() {
+        var nowhere = Key.wrap(Arrays.copyOf(new byte[] {Keyspace.SYSTEM}, 13 << 20));
+        var expects = List.<Command.Expect>of(new Command.Expect.Absent(nowhere));
+        for (int i = 0; i < 5; i++) {
+            apply(
+                    new Command.Commit(
+                            new TxnId(0, newId()), revision(), 0, List.of(), expects, List.of()));
+        }
+    }
+
+    /// Deletes all history, as after its retention.
+    public void forgetHistory() {
+        fold(Integer.MAX_VALUE);
+        passRecentBound();
+        apply(new Command.RaiseHistoryFloor(new TxnId(0, newId()), revision(), revision()));
+    }
+
+    /// Sets what happens while the next commit is on its way to the log.
+    public void beforeNextCommit(Runnable action) {
+        beforeNextCommit.set(action);
+    }
+
     /// The others answer again.
     ///
     /// @param isLate whether they have had another leader meanwhile, who knew nothing of what waits
@@ -406,6 +434,7 @@ public final class MemoryReplica implements ReplicatedStore {
 
     @Override
     public CommitResult commitForClient(Effects effects) {
+        beforeNextCommit.getAndSet(() -> {}).run();
         if (losesNextAnswer.getAndSet(false)) {
             commitNow(effects);
             throw new SqlException(SqlState.TRANSACTION_RESOLUTION_UNKNOWN, "no answer");

@@ -6,6 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.spill.TempFile;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,10 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /// Compares transactions whose writes and reads spill with a model of plain maps.
 class SpilledTransactionTest {
@@ -232,38 +234,6 @@ class SpilledTransactionTest {
         commit(key(changed), "other");
 
         assertCommit(transaction, conflicts);
-    }
-
-    @Test
-    void commit_conflicts_whenARangeHasChangedThatWasJoinedWithOthers() {
-        var transaction = begin(Isolation.SERIALIZABLE);
-        for (int i = 0; i < 3 * ReadRanges.COUNT_MAX; i++) {
-            transaction.scan(key(2 * i), key(2 * i + 1), false).close();
-        }
-        transaction.put(key(99_999), bytes("own"));
-        commit(key(4_242), "other");
-
-        assertThat(transaction.readSet().ranges()).hasSizeLessThan(ReadRanges.COUNT_MAX);
-        assertCommit(transaction, true);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"120", "255"})
-    void commit_conflicts_whenARangeWithLongBoundsHasChanged(int filler) {
-        var from = Arrays.copyOf(key(7), 3_000);
-        Arrays.fill(from, key(7).length, from.length, (byte) filler);
-        var transaction = begin(Isolation.SERIALIZABLE);
-        transaction.scan(from, Arrays.copyOf(from, from.length + 1), false).close();
-        transaction.put(key(99_999), bytes("own"));
-        commit(from, "other");
-
-        assertThat(transaction.readSet().ranges())
-                .singleElement()
-                .satisfies(range -> {
-                    assertThat(range.from().length()).isLessThanOrEqualTo(256);
-                    assertThat(range.to()).isNotNull().matches(to -> to.length() <= 256);
-                });
-        assertCommit(transaction, true);
     }
 
     private void assertCommit(Transaction transaction, boolean conflicts) {

@@ -2,8 +2,10 @@ package dev.mainstay.statemachine.mvcc;
 
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteReader;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// Reads the committed transactions that one state still retains, by LSN. Valid until its
 /// [ReadView] is closed.
@@ -31,6 +33,11 @@ public final class History {
             var first = changes.nextPart();
             return first != null && first.revision() <= floor ? first.lsn() : 0;
         }
+    }
+
+    /// Returns the lowest revision from which a commit's ranges can still be validated.
+    public long recentBound() {
+        return metadata.recentBound();
     }
 
     /// Walks the transactions committed after `lsn`, which must be at least [#begin].
