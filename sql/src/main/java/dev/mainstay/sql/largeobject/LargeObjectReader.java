@@ -82,11 +82,7 @@ public final class LargeObjectReader {
                     try (var cursor =
                             pinned == null
                                     ? transaction.scan(from, to, false)
-                                    : transaction
-                                            .snapshots()
-                                            .withPinned(
-                                                    pinned,
-                                                    () -> transaction.scan(from, to, false))) {
+                                    : pinned.call(() -> transaction.scan(from, to, false))) {
                         work.accept(cursor);
                     }
                 };

@@ -103,7 +103,7 @@ final class CursorSteps {
                         "relative or absolute cursor position is null");
             }
             var name = RoutineCursors.name(frame, variable);
-            var result = RoutineCursors.fetch(frame, name, direction, wanted);
+            var result = RoutineCursors.fetch(frame, name, direction, wanted, into == null);
             long rows = 0;
             try (var source = result.rows()) {
                 var columns = result.columns();
@@ -177,10 +177,19 @@ final class CursorSteps {
         ControlFlow run(Frame frame) {
             open(frame, variable, bound, arguments);
             var name = RoutineCursors.name(frame, variable);
+            var close = frame.host.pinCursor(name);
+            try {
+                return iterateOver(name, frame);
+            } finally {
+                close.run();
+            }
+        }
+
+        private ControlFlow iterateOver(String name, Frame frame) {
             boolean hasRun = false;
             ControlFlow flow = null;
             while (flow == null) {
-                var result = RoutineCursors.fetch(frame, name, FetchDirection.FORWARD, 1);
+                var result = RoutineCursors.fetch(frame, name, FetchDirection.FORWARD, 1, false);
                 var columns = result.columns();
                 @Nullable Object @Nullable [] row;
                 try (var rows = result.rows()) {
@@ -193,7 +202,6 @@ final class CursorSteps {
                 flow = iterate(frame);
                 hasRun = true;
             }
-            RoutineCursors.close(frame, name);
             if (flow != ControlFlow.RETURN) {
                 frame.set(found, hasRun);
             }

@@ -95,8 +95,8 @@ final class RoutineCursors {
     }
 
     static StatementResult fetch(
-            Frame frame, String cursor, SessionStmt.FetchDirection direction, long count) {
-        return run(frame, new SessionStmt.FetchStmt(direction, count, cursor, false));
+            Frame frame, String cursor, SessionStmt.FetchDirection direction, long count, boolean isMove) {
+        return run(frame, new SessionStmt.FetchStmt(direction, count, cursor, isMove));
     }
 
     static void close(Frame frame, String cursor) {

@@ -58,6 +58,10 @@ public interface RoutineHost {
 
     boolean hasCursor(String name);
 
+    /// Reserves a cursor for a FOR loop: CLOSE is refused, and the cursor outlasts COMMIT and
+    /// ROLLBACK. Returns the action that closes the cursor.
+    Runnable pinCursor(String name);
+
     /// Opens a cursor for a statement other than SELECT, such as EXECUTE or INSERT … RETURNING.
     void openCursor(
             String name, EmbeddedSql command, Bindings bindings, @Nullable Boolean isScroll);

@@ -32,18 +32,11 @@ final class AlterNode implements MemberSettings {
                         : List.of(new Expression.AConst(new Constant.StringValue(value), -1));
         var statement =
                 new AlterSystemStmt(new VariableSetStmt(kind, name, values, List.of(), false));
-        var outer = context.enter(false);
-        try {
+        var source = new StatementSource("", new RawStmt(statement, 0, 0));
+        context.runNested(false, () -> {
             context.beginStatement(true);
-            var _ =
-                    context.engine()
-                            .executeDdl(
-                                    new StatementSource("", new RawStmt(statement, 0, 0)),
-                                    context.work());
-        } finally {
-            context.env.forgetCatalog();
-            context.leave(outer);
-        }
+            var _ = context.engine().executeDdl(source, context.work());
+        });
         var change = AuditedChange.of(statement);
         if (change != null) {
             context.client.audit(change);

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.RawStmt;
@@ -52,6 +53,15 @@ record CompiledStatement(
         return prepared != null && source.statement() instanceof PreparableStmt
                 ? prepared.proof()
                 : ReadProof.FIRST;
+    }
+
+    /// Whether the statement is a SELECT without a data-modifying CTE.
+    boolean isQuery() {
+        return prepared != null
+                && source.statement() instanceof SelectStmt select
+                && (select.withClause() == null
+                        || select.withClause().ctes().stream()
+                                .allMatch(cte -> cte.ctequery() instanceof SelectStmt));
     }
 
     boolean isPlanned() {

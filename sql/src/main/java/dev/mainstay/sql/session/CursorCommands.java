@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import java.util.stream.Stream;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.SessionStmt.ClosePortalStmt;
@@ -19,7 +20,6 @@ final class CursorCommands {
 
     private static final short[] TEXT = {};
     private static final short[] BINARY = {1};
-    private static final long ALL = Long.MAX_VALUE;
 
     private final SessionContext context;
 
@@ -42,13 +42,14 @@ final class CursorCommands {
             context.state.checkNotRestricted("create a cursor WITH HOLD");
         }
         check(statement);
-        if (!context.isInside() && hasWritingCte(statement.query())) {
+        var query = query(statement, compiled);
+        // PL/pgSQL may open a cursor for such a query, but a client may not declare one.
+        if (!context.isInside() && !query.isQuery()) {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED,
                     "DECLARE CURSOR must not contain data-modifying statements in WITH");
         }
         var isScroll = statement.isScroll() ? Boolean.TRUE : statement.isNoScroll() ? false : null;
-        var query = query(statement, compiled);
         var portal =
                 new Portal(
                         statement.portalname(),
@@ -61,7 +62,6 @@ final class CursorCommands {
         portal.declared = context.transaction().moves().now();
         context.portals.add(portal);
         portal.start(dispatcher.start(query, arguments));
-        context.suspend(portal);
         return RunningStatement.done("DECLARE CURSOR");
     }
 
@@ -83,14 +83,6 @@ final class CursorCommands {
                 prepared.columns(),
                 compiled.path(),
                 compiled.variables());
-    }
-
-    /// Whether the query has a data-modifying CTE. PL/pgSQL may open a cursor for such a query, but
-    /// a client may not declare one.
-    private static boolean hasWritingCte(SelectStmt query) {
-        var with = query.withClause();
-        return with != null
-                && with.ctes().stream().anyMatch(cte -> !(cte.ctequery() instanceof SelectStmt));
     }
 
     private static void check(DeclareCursorStmt statement) {
@@ -121,160 +113,44 @@ final class CursorCommands {
 
     RunningStatement close(ClosePortalStmt statement) {
         var name = statement.portalname();
-        if (name == null) {
-            context.portals.removeAll();
-        } else {
-            context.portals.get(name, "cursor");
-            context.portals.remove(name);
+        var portals =
+                name == null
+                        ? context.portals.list().stream().filter(one -> !one.isBusy).toList()
+                        : List.of(context.portals.get(name, "cursor"));
+        for (var portal : portals) {
+            if (portal.isPinned || portal.isBusy) {
+                throw new SqlException(
+                        SqlState.INVALID_CURSOR_STATE,
+                        "cannot drop %s portal \"%s\""
+                                .formatted(portal.isPinned ? "pinned" : "active", portal.name));
+            }
+            context.portals.remove(portal.name);
         }
         return RunningStatement.done(CommandTag.of(statement));
     }
 
+    /// Executes FETCH or MOVE. The cursor has reached its new position before the first row is
+    /// sent, so other statements may use the cursor while the result is read.
     RunningStatement fetch(FetchStmt statement) {
         var portal = context.portals.get(statement.portalname(), "cursor");
-        var columns = portal.columns();
-        portal.checkUsable();
-        if (columns == null) {
-            throw new IllegalStateException("a cursor without columns");
-        }
-        context.resume(portal);
-        long count = statement.howMany();
-        if (!statement.ismove() && statement.direction() == FetchDirection.FORWARD && count > 0) {
-            return new RunningStatement(
-                    columns, new Forward(context, portal, count), "FETCH", true, portal.formats);
-        }
-        var rows = new ArrayList<@Nullable Object[]>();
-        long found = new Walk(portal, statement.ismove() ? null : rows).go(statement);
-        context.suspend(portal);
-        var tag = CommandTag.of(statement) + ' ' + found;
-        return statement.ismove()
-                ? RunningStatement.done(tag)
-                : RunningStatement.of(columns, rows.iterator(), tag, portal.formats);
-    }
-
-    /// The rows of a FETCH FORWARD, read from the portal while they are sent.
-    private static final class Forward implements Rows {
-
-        private final SessionContext context;
-        private final Portal portal;
-        private long left;
-
-        private Forward(SessionContext context, Portal portal, long left) {
-            this.context = context;
-            this.portal = portal;
-            this.left = left;
-        }
-
-        @Override
-        public @Nullable Object @Nullable [] next() {
-            return left-- > 0 ? portal.next() : null;
-        }
-
-        @Override
-        public void rewind() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void close() {
-            context.suspend(portal);
+        var result = new StoredRows(context.settings.limits().workMemoryBytes());
+        try {
+            long count = portal.run(() -> move(portal, statement, result));
+            return statement.ismove()
+                    ? RunningStatement.counted("MOVE", count)
+                    : new RunningStatement(portal.columns(), result, "FETCH", true, portal.formats);
+        } catch (RuntimeException | Error e) {
+            result.close();
+            throw e;
         }
     }
 
-    /// One FETCH or MOVE: moves through a portal, and collects the rows unless `rows` is null.
-    private record Walk(Portal portal, @Nullable List<@Nullable Object[]> rows) {
-
-        long go(FetchStmt statement) {
-            long count = statement.howMany();
-            return switch (statement.direction()) {
-                case FORWARD -> count < 0 ? backward(-count) : forward(count);
-                case BACKWARD -> count < 0 ? forward(-count) : backwardOrStay(count);
-                case ABSOLUTE -> absolute(count);
-                case RELATIVE -> relative(count);
-            };
+    private long move(Portal portal, FetchStmt statement, StoredRows result) {
+        if (portal.columns() == null) {
+            throw portal.cannotRun();
         }
-
-        private long forward(long count) {
-            if (count == 0) {
-                return stay();
-            }
-            long found = 0;
-            while (found < count) {
-                var row = portal.next();
-                if (row == null) {
-                    break;
-                }
-                found++;
-                take(row);
-            }
-            return found;
-        }
-
-        private long backwardOrStay(long count) {
-            return count == 0 ? stay() : backward(count);
-        }
-
-        private long backward(long count) {
-            long found = 0;
-            while (found < count) {
-                var row = portal.previous();
-                if (row == null) {
-                    break;
-                }
-                found++;
-                take(row);
-            }
-            return found;
-        }
-
-        /// Fetches the current row again.
-        private long stay() {
-            if (portal.isAtStart() || portal.isAtEnd()) {
-                return 0;
-            }
-            if (rows == null) {
-                return 1;
-            }
-            portal.previous();
-            return forward(1);
-        }
-
-        private long absolute(long count) {
-            if (count < 0) {
-                skip(ALL);
-                return lastOf(-count);
-            }
-            if (count > portal.position()) {
-                skip(count - 1 - portal.position());
-                return forward(1);
-            }
-            portal.rewind();
-            skip(count - 1);
-            return count == 0 ? 0 : forward(1);
-        }
-
-        private long relative(long count) {
-            if (count > 0) {
-                skip(count - 1);
-                return forward(1);
-            }
-            return count == 0 ? stay() : lastOf(-count);
-        }
-
-        /// Fetches the row that lies `count` rows back.
-        private long lastOf(long count) {
-            for (long i = 1; i < count && portal.previous() != null; i++) {}
-            return backward(1);
-        }
-
-        private void skip(long count) {
-            for (long i = 0; i < count && portal.next() != null; i++) {}
-        }
-
-        private void take(@Nullable Object[] row) {
-            if (rows != null) {
-                rows.add(row.clone());
-            }
-        }
+        context.dispatcher.startOrResume(portal, false);
+        return new CursorMove(portal.rows(), statement.ismove() ? null : result)
+                .run(statement.direction(), statement.howMany());
     }
 }

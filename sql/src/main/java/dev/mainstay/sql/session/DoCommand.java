@@ -33,12 +33,12 @@ final class DoCommand {
         boolean isOneOfMany = context.isInImplicitBlock;
         context.isInImplicitBlock = true;
         context.beginStatement(true);
-        var outer = context.enter(false);
+        context.block.markUsed();
+        var text = String.valueOf(body);
         try {
-            functions.run(String.valueOf(body));
+            context.runNested(false, () -> functions.run(text));
         } finally {
             context.isInImplicitBlock = isOneOfMany;
-            context.leave(outer);
         }
         return RunningStatement.done("DO");
     }

@@ -33,6 +33,12 @@ final class PortalRunner {
 
     private long parsedAt;
 
+    /// The portal of the last Bind since the last Sync, and the number of the statement that the
+    /// Bind has begun.
+    private @Nullable Portal justBound;
+
+    private long boundAt;
+
     /// How to retry a transaction.
     ///
     /// @param position where the statement's output begins in the client's buffer
@@ -81,7 +87,7 @@ final class PortalRunner {
                             Portal.Options.NONE);
             context.interrupts.hold(portal);
             try {
-                return run(portal, 0, true);
+                return run(portal, 0, true, true);
             } finally {
                 portal.close();
             }
@@ -134,6 +140,12 @@ final class PortalRunner {
         var values = read(context, compiled, arguments);
         var portal = newPortal(name, compiled, values, formats, Portal.Options.NONE);
         context.portals.add(portal);
+        if (compiled.isQuery()) {
+            // As in PostgreSQL, a query keeps the snapshot of its Bind.
+            portal.start(dispatcher.start(compiled, values));
+        }
+        justBound = portal;
+        boundAt = context.statement();
     }
 
     private static void checkFormats(CompiledStatement compiled, short[] formats) {
@@ -186,10 +198,12 @@ final class PortalRunner {
         boolean isAlone =
                 executions == 1
                         && context.block.state() == TransactionBlock.State.IMPLICIT
-                        && portal.running() == null
+                        && !portal.hasRun()
                         && Session.isRepeatable(statement);
         retryAtSync = isAlone ? retryFromHere(() -> executeAgain(portal, max)) : null;
-        runBound(portal, max);
+        boolean isCurrent = portal.equals(justBound) && boundAt == context.statement();
+        justBound = null;
+        runBound(portal, max, isCurrent);
         if (Session.isTransactional(statement)) {
             commitImplicit();
         }
@@ -202,13 +216,13 @@ final class PortalRunner {
         var again =
                 newPortal(portal.name, compiled, portal.arguments, portal.formats, portal.options);
         context.portals.add(again);
-        runBound(again, max);
+        runBound(again, max, true);
     }
 
-    private void runBound(Portal portal, long max) {
+    private void runBound(Portal portal, long max, boolean isCurrent) {
         var timeout = context.interrupts.startTimeout();
         try {
-            complete(run(portal, max, false), portal.compiled.source().statement());
+            complete(run(portal, max, isCurrent, false), portal.compiled.source().statement());
         } finally {
             context.interrupts.endTimeout(timeout);
         }
@@ -224,6 +238,7 @@ final class PortalRunner {
     void forgetAttempt() {
         retryAtSync = null;
         executions = 0;
+        justBound = null;
         justParsed = null;
     }
 
@@ -233,23 +248,19 @@ final class PortalRunner {
             @Nullable Object[] arguments,
             short[] formats,
             Portal.Options options) {
-        var portal =
-                new Portal(
-                        name, compiled, arguments, formats, options, context.portals.newNumber());
-        portal.statement = context.statement();
-        return portal;
+        return new Portal(name, compiled, arguments, formats, options, context.portals.newNumber());
     }
 
     /// Starts or resumes a portal and sends its rows. Returns the command tag, or null if the
     /// portal was suspended after `max` rows.
     ///
+    /// @param isCurrent whether the portal was compiled for the current statement
     /// @param isSimple the simple protocol has neither Describe nor Bind, so the columns are
     ///   described here and the statement chooses their formats
-    private @Nullable String run(Portal portal, long max, boolean isSimple) {
-        portal.isBusy = true;
-        long begun = System.nanoTime();
-        try {
-            var running = startOrResume(portal);
+    private @Nullable String run(Portal portal, long max, boolean isCurrent, boolean isSimple) {
+        return portal.<@Nullable String>run(() -> {
+            long begun = System.nanoTime();
+            var running = dispatcher.startOrResume(portal, isCurrent);
             var formats = isSimple ? running.formats() : portal.formats;
             if (isSimple && running.columns() != null) {
                 client.columns(running.columns(), formats);
@@ -261,25 +272,7 @@ final class PortalRunner {
                 recordStatistics(portal);
             }
             return tag;
-        } finally {
-            portal.isBusy = false;
-        }
-    }
-
-    private RunningStatement startOrResume(Portal portal) {
-        var running = portal.running();
-        if (running != null) {
-            portal.checkUsable();
-            context.resume(portal);
-            return running;
-        }
-        var compiled = portal.compiled;
-        if (compiled.prepared() != null && portal.statement != context.statement()) {
-            context.beginStatement(compiled.proof());
-        }
-        running = dispatcher.start(compiled, portal.arguments);
-        portal.start(running);
-        return running;
+        });
     }
 
     /// Sends up to `max` rows, and returns what [#run] returns. The rows of a statement without
@@ -288,7 +281,7 @@ final class PortalRunner {
             Portal portal, RunningStatement running, short[] formats, long max) {
         var columns = running.columns();
         for (long count = 0; columns == null || max == 0 || count < max; count++) {
-            var row = columns == null ? running.rows().next() : portal.next();
+            var row = portal.rows().next();
             if (row == null) {
                 running.rows().close();
                 return running.tag(count);
@@ -299,7 +292,6 @@ final class PortalRunner {
             }
             portal.sentRows++;
         }
-        context.suspend(portal);
         return null;
     }
 

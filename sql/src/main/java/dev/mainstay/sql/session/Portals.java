@@ -1,6 +1,5 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Backend;
@@ -68,56 +67,45 @@ final class Portals {
         }
     }
 
+    /// Closes all portals that are not executing.
     void removeAll() {
-        removeIf(_ -> true);
+        removeIf(portal -> !portal.isBusy);
     }
 
-    /// Closes the portals at commit. Cursors WITH HOLD store their rows and stay.
-    void commit() {
-        failed.clear();
-        if (!byName.isEmpty()) {
-            for (var portal : byName.values()) {
-                if (portal.options.isHold()) {
-                    portal.hold();
-                }
-            }
-            removeIf(portal -> !portal.isHeld() && !portal.isBusy);
-        }
+    List<Portal> list() {
+        return List.copyOf(byName.values());
     }
 
-    /// Closes the portals at rollback. Only held cursors of earlier transactions stay.
-    void rollback() {
-        failed.clear();
-        if (!byName.isEmpty()) {
-            removeIf(portal -> !portal.isHeld() && !portal.isBusy);
-        }
-    }
-
-    /// Like [#rollback], for a failed block that has not ended yet.
-    void fail() {
-        var names = Set.copyOf(byName.keySet());
-        rollback();
-        failed.addAll(names);
-    }
-
-    /// Whether an open query uses the relation. The unnamed portal counts only while it is
-    /// suspended, since the client's next statement replaces it.
-    boolean isAnyReading(int relation) {
+    /// Stores the rows of one more cursor WITH HOLD, before a commit. Returns false if there is
+    /// none left.
+    boolean holdNext() {
         for (var portal : byName.values()) {
-            var plan = portal.compiled.prepared();
-            boolean isOpen =
-                    portal.name.isEmpty()
-                            ? portal.isReading()
-                            : portal.running() != null && !portal.isHeld();
-            // The portal of DECLARE or EXPLAIN itself has the plan too, but does not run it.
-            boolean isQuery =
-                    portal.snapshot != null
-                            || portal.compiled.source().statement() instanceof SelectStmt;
-            if (isOpen && isQuery && !portal.isBusy && plan != null && plan.isQueryOf(relation)) {
+            if (portal.options.isHold() && portal.canBeHeld()) {
+                portal.hold();
                 return true;
             }
         }
         return false;
+    }
+
+    /// Stores the rows of the cursors of FOR loops, before a procedure ends its transaction.
+    void holdPinned() {
+        list().stream().filter(portal -> portal.isPinned && portal.canBeHeld()).forEach(Portal::hold);
+    }
+
+    /// Closes the portals that end with their transaction.
+    void endTransaction() {
+        failed.clear();
+        if (!byName.isEmpty()) {
+            removeIf(portal -> !portal.isHeld() && !portal.isBusy);
+        }
+    }
+
+    /// Like [#endTransaction], for a failed block that has not ended yet.
+    void fail() {
+        var names = Set.copyOf(byName.keySet());
+        endTransaction();
+        failed.addAll(names);
     }
 
     boolean hasFailed(String name) {

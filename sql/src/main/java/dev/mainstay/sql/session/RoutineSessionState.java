@@ -30,12 +30,10 @@ final class RoutineSessionState implements CallEnvironment {
     @Override
     public void readOnly(Runnable code) {
         context.addFunctions(1);
-        var outer = context.enter(true);
         try {
-            code.run();
+            context.runNested(true, code);
         } finally {
             context.addFunctions(-1);
-            context.leave(outer);
         }
     }
 
@@ -48,8 +46,15 @@ final class RoutineSessionState implements CallEnvironment {
         depth++;
         int functions = routine.kind() == RoutineKind.FUNCTION ? 1 : 0;
         context.addFunctions(functions);
-        var outer = context.enter(routine.volatility() != Volatility.VOLATILE);
         try {
+            return context.callNested(routine.volatility() != Volatility.VOLATILE, () -> run(routine, code));
+        } finally {
+            depth--;
+            context.addFunctions(-functions);
+        }
+    }
+
+    private <T extends @Nullable Object> T run(Routine routine, Inner<T> code) {
             if (routine.isSecurityDefiner()) {
                 // A cursor or set_config() lets the statement and the setting differ.
                 if (context.asOf.isSet() || context.view().pastRevision() != 0) {
@@ -59,11 +64,6 @@ final class RoutineSessionState implements CallEnvironment {
                 return asOwner(routine, code);
             }
             return routine.settings().isEmpty() ? code.run() : withSettings(routine, code);
-        } finally {
-            depth--;
-            context.addFunctions(-functions);
-            context.leave(outer);
-        }
     }
 
     @Override

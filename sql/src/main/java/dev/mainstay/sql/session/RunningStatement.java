@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import java.util.stream.LongStream;
 import dev.mainstay.sql.execute.Rows;
 import java.util.Iterator;
 import java.util.List;
@@ -38,6 +39,12 @@ record RunningStatement(
     static RunningStatement counted(
             @Nullable List<ResultColumn> columns, Iterator<@Nullable Object[]> rows, String tag) {
         return new RunningStatement(columns, new Listed(rows), tag, true, TEXT);
+    }
+
+    /// Returns a statement that has finished, and has only counted its rows.
+    static RunningStatement counted(String tag, long count) {
+        var rows = LongStream.range(0, count).mapToObj(_ -> Session.NO_ARGUMENTS);
+        return counted(null, rows.iterator(), tag);
     }
 
     String tag(long rows) {

@@ -16,7 +16,7 @@ final class SessionAsOf {
     private final SessionContext context;
 
     /// The setting when the current statement began; empty for the present.
-    private String point = "";
+    String point = "";
 
     /// The last point that was resolved, and its revision. So a session stays at one revision.
     private String resolved = "";

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import java.util.function.Supplier;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.error.Notice;
@@ -16,7 +17,6 @@ import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.TransactionSnapshots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -46,6 +46,9 @@ final class SessionContext {
     final Cancellation cancellation;
     final NamedStatements statements = new NamedStatements();
     final Portals portals = new Portals();
+
+    /// The queries that have started and are not closed yet.
+    final List<OpenQuery> queries = new ArrayList<>();
 
     /// The queries of the FOR loops that are running in functions, the innermost last.
     final List<SuspendedQuery> loops = new ArrayList<>(0);
@@ -234,43 +237,38 @@ final class SessionContext {
         }
     }
 
-    /// The state of a calling statement, which [#leave] restores.
-    record Outer(
-            Transaction transaction,
-            TransactionSnapshots.Outer view,
-            CatalogView catalog,
-            long statement,
-            boolean isInside,
-            boolean isViewFixed) {}
-
-    /// Saves the current statement's state before a function runs.
+    /// Runs a function, procedure or DO block within the current statement.
     ///
-    /// @param isFixed whether the function uses the caller's snapshot and writes nothing
-    Outer enter(boolean isFixed) {
-        var present = transaction();
-        var outer =
-                new Outer(
-                        present,
-                        present.snapshots().enter(),
-                        view(),
-                        statement,
-                        isInside,
-                        isViewFixed);
-        isInside = true;
-        if (isFixed && block.awaitAsyncCommits(true, cancellation::check)) {
-            // Only a caller that reads nothing itself gets here; any other has already waited.
-            env.begin(block.beginStatement(ReadProof.NONE));
+    /// @param isFixed whether the code uses the caller's snapshot and writes nothing
+    <T extends @Nullable Object> T callNested(boolean isFixed, Supplier<T> code) {
+        boolean wasInside = isInside;
+        boolean wasFixed = isViewFixed;
+        var snapshots = transaction().snapshots();
+        Supplier<T> nested =
+                () -> {
+                    isInside = true;
+                    if (isFixed && block.awaitAsyncCommits(true, cancellation::check)) {
+                        // Only a caller that reads nothing itself gets here; others have waited.
+                        env.begin(block.beginStatement(ReadProof.NONE));
+                    }
+                    isViewFixed = isFixed;
+                    return code.get();
+                };
+        try {
+            return env.call(view(), asOf.point, () -> snapshots.callNested(nested));
+        } finally {
+            isInside = wasInside;
+            isViewFixed = wasFixed;
         }
-        isViewFixed = isFixed;
-        return outer;
     }
 
-    void leave(Outer outer) {
-        isInside = outer.isInside;
-        isViewFixed = outer.isViewFixed;
-        statement = outer.statement;
-        outer.transaction.snapshots().leave(outer.view);
-        env.overrideCatalog(outer.catalog);
+    void runNested(boolean isFixed, Runnable code) {
+        callNested(
+                isFixed,
+                () -> {
+                    code.run();
+                    return code;
+                });
     }
 
     /// Executes COMMIT or ROLLBACK inside a procedure or DO block, and starts a new transaction.
@@ -314,14 +312,10 @@ final class SessionContext {
         return isViewFixed;
     }
 
-    /// Restores a portal's snapshot if other statements have run since it was suspended.
-    void resume(Portal portal) {
-        // Volatile functions take new snapshots, and time has passed since the last proof.
+    /// Makes the next function prove its snapshot fresh, because the client has had time to learn
+    /// of other commits since the last proof.
+    void expireProof() {
         isProvenSince &= isInside;
-        if (!portal.isHeld() && portal.snapshot != null && portal.statement != statement) {
-            transaction().snapshots().resume(portal.snapshot);
-            portal.statement = ++statement;
-        }
     }
 
     /// Gives up the transaction's snapshots because they are too old. Called while the session is
@@ -333,14 +327,6 @@ final class SessionContext {
         statement++;
         if (portals.expire(untilMicros)) {
             node.transactions().expireSnapshots(transaction());
-        }
-    }
-
-    /// Saves a portal's snapshot, because other statements may run before the portal continues.
-    void suspend(Portal portal) {
-        if (!portal.isHeld() && !portal.isAtEnd() && !portal.isExpired()) {
-            portal.snapshot = transaction().snapshots().keep();
-            portal.statement = statement;
         }
     }
 
@@ -360,24 +346,17 @@ final class SessionContext {
 
     void commit() {
         boolean hasWritten = block.hasWritten();
+        expireProof();
         long began = hasWritten ? System.nanoTime() : 0;
         var copies = hasWritten ? commitWait.requiredStandbys() : null;
         var asyncAuthor = hasWritten ? commitWait.asyncAuthor() : null;
-        long made = portals.created();
         try {
-            portals.commit();
+            // A deferred trigger may declare a cursor, and a cursor's query may defer a check.
+            do {
+                runDeferredChecks();
+            } while (portals.holdNext());
+            portals.endTransaction();
             TemporarySchema.runOnCommitActions(this);
-
-            var begun = block.begun();
-            if (begun != null && !begun.deferred().isEmpty()) {
-                // The last statement's catalog may be older than that of the functions it called.
-                env.forgetCatalog();
-                // Deferred triggers must see what was acknowledged before the COMMIT.
-                isProvenSince &= isInside;
-                // The checks run before the commit itself, because triggers may send notifications.
-                begun.beginStatement(false);
-                begun.deferred().set(null, false);
-            }
             listening.write();
             block.commit(asyncAuthor);
         } catch (RuntimeException | Error e) {
@@ -386,8 +365,9 @@ final class SessionContext {
             listening.rollback();
             throw e;
         } finally {
+            env.endTransaction();
             locks.endTransaction();
-            portalsBefore = made;
+            portalsBefore = portals.created();
         }
         counters.commits.increment();
         listening.commit();
@@ -396,6 +376,17 @@ final class SessionContext {
         }
         if (hasWritten) {
             statistics.commits().add(System.nanoTime() - began);
+        }
+    }
+
+    /// The checks run before the commit itself, because triggers may send notifications.
+    private void runDeferredChecks() {
+        var begun = block.begun();
+        if (begun != null && !begun.deferred().isEmpty()) {
+            // The last statement's catalog may be older than that of the functions it called.
+            env.forgetCatalog();
+            begun.beginStatement(false);
+            begun.deferred().set(null, false);
         }
     }
 
@@ -409,9 +400,10 @@ final class SessionContext {
     /// Rolls back without counting a transaction.
     void discardAttempt() {
         try {
-            portals.rollback();
+            portals.endTransaction();
         } finally {
             block.rollback();
+            env.endTransaction();
             locks.endTransaction();
             listening.rollback();
             portalsBefore = portals.created();
@@ -436,8 +428,7 @@ final class SessionContext {
         block.fail();
     }
 
-    /// Returns the number of the current statement. A portal that last ran under another number
-    /// must not use the current snapshot.
+    /// Returns the number of the statement that began last.
     long statement() {
         return statement;
     }

@@ -23,10 +23,10 @@ record SessionCursorPositions(SessionContext context) implements CursorPositions
                                 instanceof SessionStmt.DeclareCursorStmt declare
                         && !declare.query().lockingClause().isEmpty();
         int index = index(portal, isLocking, table);
-        if (portal.isAtStart() || portal.isAtEnd()) {
+        if (!portal.rows().isOnRow()) {
             throw invalid(cursor, "is not positioned on a row");
         }
-        var read = portal.currentKey(index);
+        var read = portal.rows().currentKey(index);
         var key =
                 read == null
                         ? null

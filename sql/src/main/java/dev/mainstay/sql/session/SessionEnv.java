@@ -1,5 +1,7 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.catalog.CatalogSnapshot;
+import java.util.function.Supplier;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.function.Env;
@@ -42,6 +44,26 @@ final class SessionEnv implements Env {
         context.asOf.beginStatement();
     }
 
+    /// Forgets the transaction that has ended, and its catalog.
+    void endTransaction() {
+        transaction = null;
+        view = null;
+    }
+
+    /// Runs `work` under a catalog, and under the value of `ha.as_of` that belongs to the catalog.
+    <T extends @Nullable Object> T call(CatalogView catalog, String point, Supplier<T> work) {
+        var outerView = view;
+        var outerPoint = context.asOf.point;
+        view = catalog;
+        context.asOf.point = point;
+        try {
+            return work.get();
+        } finally {
+            view = outerView;
+            context.asOf.point = outerPoint;
+        }
+    }
+
     /// Sets `statement_timestamp()` when a client's message arrives.
     void beginMessage(long nowMicros) {
         statementMicros = nowMicros;
@@ -69,18 +91,41 @@ final class SessionEnv implements Env {
         return statementMicros;
     }
 
+    /// Until a statement has begun in the transaction, returns this node's newest catalog. So a
+    /// command that takes no snapshot, such as SET or FETCH, can resolve names at any time.
     @Override
     public CatalogView catalog() {
         var known = view;
         if (known == null) {
-            if (transaction == null) {
-                throw new IllegalStateException("no statement has begun");
-            }
-            var present = context.catalog.current(transaction, context.node.transactions());
-            known = path.apply(context.asOf.apply(transaction, present));
+            known =
+                    path.apply(
+                            transaction == null
+                                    ? context.node.currentCatalog(context.databaseOid)
+                                    : catalogOf(transaction));
             view = known;
         }
         return known;
+    }
+
+    private CatalogSnapshot catalogOf(Transaction present) {
+        var current = context.catalog.current(present, context.node.transactions());
+        return context.asOf.apply(present, current);
+    }
+
+    /// Returns a catalog with everything that was committed before now, for a new value of a
+    /// setting. A query that has called `set_config` keeps its snapshot.
+    CatalogView freshCatalog() {
+        if (transaction == null) {
+            context.beginStatement(true);
+            return catalog();
+        }
+        context.expireProof();
+        return context.callNested(
+                context.isViewFixed(),
+                () -> {
+                    context.beginStatement(true);
+                    return catalog();
+                });
     }
 
     /// Returns the current statement's catalog or, between transactions and under `ha.as_of`, the

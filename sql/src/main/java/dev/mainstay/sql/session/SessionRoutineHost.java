@@ -60,7 +60,6 @@ final class SessionRoutineHost implements RoutineHost {
     public StatementResult run(EmbeddedSql command, Bindings bindings, boolean isLasting) {
         var ready = ready(command, bindings);
         var compiled = ready.compiled.with(bindings.variables());
-        var plan = compiled.prepared();
         checkMayWrite(compiled);
         // Rows that are read later must not see later changes of the variables.
         @Nullable Object[] values = isLasting ? bindings.values().clone() : bindings.values();
@@ -77,7 +76,7 @@ final class SessionRoutineHost implements RoutineHost {
         }
         var rows = running.rows();
         if (isLasting) {
-            rows = new SuspendedQuery(rows, context, plan, !canEndTransaction());
+            rows = new SuspendedQuery(rows, context, !canEndTransaction());
         }
         return new StatementResult(
                 CommandTag.of(command.statement().stmt()),
@@ -151,6 +150,12 @@ final class SessionRoutineHost implements RoutineHost {
     }
 
     @Override
+    public Runnable pinCursor(String name) {
+        context.portals.get(name, "cursor").isPinned = true;
+        return () -> context.portals.remove(name);
+    }
+
+    @Override
     public long nextCursorNumber() {
         return ++numbers;
     }
@@ -190,6 +195,7 @@ final class SessionRoutineHost implements RoutineHost {
                     SqlState.INVALID_TRANSACTION_TERMINATION, "invalid transaction termination");
         }
         List.copyOf(context.loops).forEach(SuspendedQuery::readAll);
+        context.portals.holdPinned();
         var modes = context.block.modes();
         context.endInside(isCommit);
         if (isChained) {
@@ -221,7 +227,6 @@ final class SessionRoutineHost implements RoutineHost {
                         context.portals.newNumber());
         context.portals.add(portal);
         portal.start(dispatcher.start(compiled, bindings.values()));
-        context.suspend(portal);
     }
 
     private void checkMayWrite(CompiledStatement compiled) {

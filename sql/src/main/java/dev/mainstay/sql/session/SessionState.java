@@ -359,7 +359,8 @@ final class SessionState implements Backend, SessionSettings.Session {
                 return value;
             }
             case "default_text_search_config" -> {
-                return isRestoring ? value : names.qualifiedConfiguration(setting.name(), value);
+                var catalog = context.env.freshCatalog();
+                return new StatementNames(() -> catalog).qualifiedConfiguration(setting.name(), value);
             }
             case "session_authorization" -> {
                 return authorization(value, isLocal);
@@ -433,8 +434,7 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     private void checkRole(String name) {
         if (!name.equals(NONE)) {
-            context.beginStatement(true);
-            checkRole(context.view(), name);
+            checkRole(context.env.freshCatalog(), name);
         }
     }
 
@@ -461,8 +461,7 @@ final class SessionState implements Backend, SessionSettings.Session {
             restoreRole(null, isLocal);
             return context.login.user();
         }
-        context.beginStatement(true);
-        var wanted = role(context.view(), name);
+        var wanted = role(context.env.freshCatalog(), name);
         if (!loggedIn.wasSuperuser() && wanted.oid() != loggedIn.oid()) {
             throw denied("permission denied to set session authorization \"" + name + "\"");
         }
@@ -486,7 +485,6 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public boolean hasCursorOn(int relation) {
-        return context.portals.isAnyReading(relation)
-                || context.loops.stream().anyMatch(loop -> loop.reads(relation));
+        return context.queries.stream().anyMatch(query -> query.reads(relation));
     }
 }

@@ -78,6 +78,23 @@ final class StatementDispatcher {
         };
     }
 
+    /// Returns a portal's statement, and starts it first if Bind has not.
+    ///
+    /// @param isCurrent whether the portal was compiled for the current statement
+    RunningStatement startOrResume(Portal portal, boolean isCurrent) {
+        if (!isCurrent) {
+            context.expireProof();
+        }
+        var running = portal.running();
+        if (running == null) {
+            var compiled = portal.compiled;
+            boolean isStale = !isCurrent && compiled.isPlanned();
+            running = start(isStale ? context.compiler.refresh(compiled) : compiled, portal.arguments);
+            portal.start(running);
+        }
+        return running;
+    }
+
     private static RunningStatement placed(
             CompiledStatement compiled, List<DefElem> options, Supplier<RunningStatement> code) {
         try {
@@ -94,7 +111,7 @@ final class StatementDispatcher {
         if (!plan.isReadOnly()) {
             context.block.checkWritable(CommandTag.of(statement));
         }
-        var rows = context.engine().run(plan, arguments, context.work());
+        var rows = OpenQuery.start(context, plan, arguments);
         if (plan.proof() == ReadProof.AT_COMMIT_IF_FOUND && context.isUnproven()) {
             return changeOneRow(compiled, statement, arguments, rows);
         }

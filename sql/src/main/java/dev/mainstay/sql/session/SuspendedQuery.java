@@ -1,105 +1,78 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.txn.StatementSnapshot;
-import dev.mainstay.sql.txn.TransactionSnapshots;
-import dev.mainstay.sql.type.ValueSize;
-import java.util.ArrayDeque;
+import dev.mainstay.statemachine.tuning.Thresholds;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a query that a function reads while it runs other statements. Rows are fetched in
-/// batches, each under the query's original snapshot and catalog.
+/// The rows of a query that a function reads while it runs other statements.
 ///
-/// The batches have the sizes of PostgreSQL's `exec_for_query`. A loop that exits early shows them
-/// by the rows that it has locked, and by the side effects and errors of its query.
+/// Rows are fetched in batches, which have the sizes of PostgreSQL's `exec_for_query`. A loop that
+/// exits early shows these sizes by the rows that it has locked, and by the side effects and errors
+/// of its query.
 final class SuspendedQuery implements Rows {
 
     private static final int FIRST_BATCH = 10;
     private static final int BATCH = 50;
-    private static final long BATCH_BYTES = 1 << 20;
+
+    /// Rows that were read ahead spill to a file beyond this size.
+    private static final long HEAP_BYTES = Thresholds.of(1 << 20, 256);
 
     private final Rows source;
     private final SessionContext context;
-    private final Engine.@Nullable Prepared plan;
-    private final TransactionSnapshots snapshots;
-    private final StatementSnapshot snapshot;
-    private final CatalogView catalog;
-    private final ArrayDeque<@Nullable Object[]> batch = new ArrayDeque<>();
     private final boolean readsAhead;
+
+    /// The rows that were read ahead; null if there are none.
+    private @Nullable StoredRows ahead;
+
     private boolean hasBegun;
     private boolean isOver;
 
     /// Registers the query in [SessionContext#loops] until it is closed.
     ///
-    /// @param plan null for a utility statement
     /// @param readsAhead false to fetch one row at a time
-    SuspendedQuery(
-            Rows source,
-            SessionContext context,
-            Engine.@Nullable Prepared plan,
-            boolean readsAhead) {
+    SuspendedQuery(Rows source, SessionContext context, boolean readsAhead) {
         this.source = source;
         this.context = context;
-        this.plan = plan;
         this.readsAhead = readsAhead;
-        catalog = context.view();
-        snapshots = context.transaction().snapshots();
-        snapshot = snapshots.lend();
         context.loops.add(this);
-    }
-
-    boolean reads(int relation) {
-        return plan != null && plan.isQueryOf(relation);
     }
 
     /// Reads all remaining rows, because the procedure is about to end its transaction.
     void readAll() {
-        fetch(Integer.MAX_VALUE, Long.MAX_VALUE);
-        close();
+        readAhead(Long.MAX_VALUE);
+        source.close();
     }
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        if (batch.isEmpty()) {
-            fetch(!readsAhead ? 1 : hasBegun ? BATCH : FIRST_BATCH, BATCH_BYTES);
+        var row = ahead == null ? null : ahead.next();
+        if (row != null || isOver) {
+            return row;
         }
-        return batch.poll();
+        dropAhead();
+        var batch = readAhead(!readsAhead ? 1 : hasBegun ? BATCH : FIRST_BATCH);
+        hasBegun = true;
+        return batch.next();
     }
 
-    private void fetch(int count, long bytesMax) {
-        if (isOver) {
-            return;
-        }
-        if (!hasBegun) {
-            // The query is still the current statement, and may write.
-            hasBegun = true;
-            fill(count, bytesMax);
-            return;
-        }
-        var presentCatalog = context.view();
-        var present = snapshots.enter();
-        try {
-            snapshots.resume(snapshot);
-            context.env.overrideCatalog(catalog);
-            fill(count, bytesMax);
-        } finally {
-            snapshots.leave(present);
-            context.env.overrideCatalog(presentCatalog);
-        }
-    }
-
-    private void fill(int count, long bytesMax) {
-        long bytes = 0;
-        while (batch.size() < count && bytes < bytesMax) {
+    private StoredRows readAhead(long count) {
+        var rows = ahead == null ? new StoredRows(HEAP_BYTES) : ahead;
+        ahead = rows;
+        for (long i = 0; i < count && !isOver; i++) {
             var row = source.next();
             if (row == null) {
                 isOver = true;
-                source.close();
-                return;
+            } else {
+                rows.add(row);
             }
-            batch.add(row.clone());
-            bytes += ValueSize.of(row);
+        }
+        return rows;
+    }
+
+    private void dropAhead() {
+        if (ahead != null) {
+            ahead.close();
+            ahead = null;
         }
     }
 
@@ -108,12 +81,11 @@ final class SuspendedQuery implements Rows {
         throw new IllegalStateException("rows are read once");
     }
 
-    /// Ends the query. The rows that were fetched stay readable.
     @Override
     public void close() {
         isOver = true;
         context.loops.remove(this);
+        dropAhead();
         source.close();
-        snapshots.giveBack(snapshot);
     }
 }

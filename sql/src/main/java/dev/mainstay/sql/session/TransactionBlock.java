@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The transaction state of a session, like the block states of PostgreSQL's `xact.c`: implicit, or
 /// a block between BEGIN and its end. The underlying [Transaction] begins only with the first
-/// statement that needs it, so that its modes can be set before.
+/// statement that needs it.
 final class TransactionBlock {
 
     enum State {
@@ -221,13 +221,16 @@ final class TransactionBlock {
     Transaction transaction() {
         var current = transaction;
         if (current == null) {
-            // A read-only transaction may write temporary tables; checkWritable guards the others.
-            boolean isReadOnly = modes.isReadOnly() && level() == Isolation.SERIALIZABLE;
             lockTimeoutMillis = settings.limits().lockTimeoutMillis();
-            current = transactions.begin(level(), isReadOnly, lockTimeoutMillis, session);
+            current = transactions.begin(level(), neverWrites(), lockTimeoutMillis, session);
             transaction = current;
         }
         return current;
+    }
+
+    /// Other read-only transactions may write temporary tables; [#checkWritable] guards the rest.
+    private boolean neverWrites() {
+        return modes.isReadOnly() && level() == Isolation.SERIALIZABLE;
     }
 
     /// Whether the transaction has written or has an id.
@@ -256,9 +259,9 @@ final class TransactionBlock {
                 throw active(
                         "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
             }
+            hasSnapshot = false;
         }
-        modes = new Modes(isolation, modes.isReadOnly(), modes.isDeferrable());
-        restart();
+        setModes(new Modes(isolation, modes.isReadOnly(), modes.isDeferrable()));
     }
 
     void setReadOnly(boolean isReadOnly) {
@@ -274,8 +277,7 @@ final class TransactionBlock {
                         "cannot set transaction read-write mode during recovery");
             }
         }
-        modes = new Modes(modes.isolation(), isReadOnly, modes.isDeferrable());
-        restart();
+        setModes(new Modes(modes.isolation(), isReadOnly, modes.isDeferrable()));
     }
 
     /// Executes SET TRANSACTION SNAPSHOT.
@@ -287,8 +289,6 @@ final class TransactionBlock {
                     "a snapshot-importing transaction must have isolation level SERIALIZABLE or"
                             + " REPEATABLE READ");
         }
-        // The transaction may have begun just to read the catalog.
-        restart();
         if (!transactions.importSnapshot(transaction(), name)) {
             throw new SqlException(
                     SqlState.INVALID_PARAMETER_VALUE,
@@ -323,13 +323,12 @@ final class TransactionBlock {
         return new SqlException(SqlState.ACTIVE_SQL_TRANSACTION, message);
     }
 
-    /// Discards a transaction that began before its modes were set and has done nothing yet.
-    private void restart() {
+    /// The transaction may have begun already, to lock tables or to read the catalog.
+    private void setModes(Modes changed) {
+        modes = changed;
         var current = transaction;
         if (current != null && !isUsed && savepoints.isEmpty()) {
-            transaction = null;
-            hasSnapshot = false;
-            transactions.rollback(current);
+            current.setModes(level(), neverWrites());
         }
     }
 

@@ -73,7 +73,7 @@ final class RowLock implements AutoCloseable {
         layout = named;
         this.keyColumn = keyColumn;
         this.waitPolicy = waitPolicy;
-        newestRows = transaction.openNewestRows(IndexKeys.endOfPrefix(layout.rowPrefix()));
+        newestRows = new NewestRows(transaction.store(), IndexKeys.endOfPrefix(layout.rowPrefix()));
     }
 
     /// Locks the table's row within a row of the plan, and adds its version to the read set.
@@ -114,7 +114,7 @@ final class RowLock implements AutoCloseable {
         }
         layout = layouts.of(child, execution::type);
         newestRows.close();
-        newestRows = transaction.openNewestRows(IndexKeys.endOfPrefix(layout.rowPrefix()));
+        newestRows = new NewestRows(transaction.store(), IndexKeys.endOfPrefix(layout.rowPrefix()));
     }
 
     /// Upgrades the lock of an UPDATE that changes a key, so that it conflicts with FOR KEY SHARE.

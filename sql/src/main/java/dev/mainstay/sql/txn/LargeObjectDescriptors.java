@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The large objects that a transaction has open, by the numbers that `lo_open` returns. A
-/// descriptor that only reads pins the snapshot of the statement that has opened it. Not
+/// descriptor that only reads retains the snapshot of the statement that has opened it. Not
 /// thread-safe.
 public final class LargeObjectDescriptors {
     /// One open large object.
@@ -53,7 +53,7 @@ public final class LargeObjectDescriptors {
     /// Opens an object, and returns the lowest free number.
     public int open(int oid, boolean isWritable, long pastRevision) {
         int number = numbers.nextClearBit(0);
-        var snapshot = isWritable ? null : snapshots.pin();
+        var snapshot = isWritable ? null : snapshots.retain();
         open.put(number, new Descriptor(oid, isWritable, pastRevision, snapshot, opened++));
         numbers.set(number);
         return number;
@@ -74,7 +74,7 @@ public final class LargeObjectDescriptors {
         open.remove(number);
         numbers.clear(number);
         if (snapshot != null) {
-            snapshots.unpin(snapshot);
+            snapshot.release();
         }
     }
 

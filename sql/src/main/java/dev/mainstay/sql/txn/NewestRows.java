@@ -17,7 +17,7 @@ public final class NewestRows implements AutoCloseable {
     private long lsn;
 
     /// @param end the end of the table's keys
-    NewestRows(ReplicatedStore store, byte[] end) {
+    public NewestRows(ReplicatedStore store, byte[] end) {
         this.store = store;
         this.end = end;
         lookup = new AscendingLookup(this::scan, store::record);

@@ -235,7 +235,7 @@ public final class TablesInUse {
                 || snapshotCommand == transaction.lastCommand();
     }
 
-    /// Forgets which tables were checked, because some locks were released.
+    /// Forgets which tables were checked, because of released locks or an imported snapshot.
     void forgetChecks() {
         checked.clear();
     }

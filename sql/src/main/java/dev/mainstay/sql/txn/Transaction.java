@@ -33,8 +33,11 @@ public final class Transaction {
     final TransactionId number;
     final OwnedLocks locks;
     final SessionLocks session;
-    private final Isolation isolation;
-    private final boolean isReadOnly;
+
+    /// Volatile: written by the session's thread, and read by the watchdog.
+    private volatile Isolation isolation;
+
+    private boolean isReadOnly;
     private final long heapLimit;
 
     /// Whether [Feature#LARGE_TRANSACTIONS] was allowed when the transaction last asked.
@@ -76,7 +79,6 @@ public final class Transaction {
         number = new TransactionId(store, ids::begin);
         this.session = session;
         this.locks = new OwnedLocks(owners, session.processId(), false);
-
         this.isolation = isolation;
         this.isReadOnly = isReadOnly;
         privateRanges = new PrivateRanges(store, buffer, heapLimit / 2, ids, locks);
@@ -114,6 +116,12 @@ public final class Transaction {
         return isReadOnly;
     }
 
+    /// Changes the modes of a transaction that has read no rows yet. Its locks stay.
+    public void setModes(Isolation isolation, boolean isReadOnly) {
+        this.isolation = isolation;
+        this.isReadOnly = isReadOnly;
+    }
+
     /// Returns the id that `pg_current_xact_id()` shows, and assigns it at first use.
     public long id() {
         return number.publish();
@@ -139,7 +147,6 @@ public final class Transaction {
         } else {
             snapshots.begin(
                     isProven || recency.isLocal() ? store.open(recency) : store.open(), command);
-
             tables.noteSnapshot();
         }
     }
@@ -206,11 +213,6 @@ public final class Transaction {
             return own.value() == null ? null : new StoredRow(own.value(), 0, 0);
         }
         return StoredRow.of(rows == null ? store.record(key) : rows.record(key));
-    }
-
-    /// Opens a reader that speeds [#getNewest] up for many rows of the table that ends at `end`.
-    public NewestRows openNewestRows(byte[] end) {
-        return new NewestRows(store, end);
     }
 
     /// Scans the rows with `from <= key < to`. Under SERIALIZABLE the range joins the read set.
@@ -448,7 +450,6 @@ public final class Transaction {
 
     /// Like [#rollbackTo], but keeps the locks, for a statement that restarts.
     public void restartAt(int mark) {
-
         pendingLocks.giveUp();
         savepoints.rollbackTo(mark, isolation == Isolation.SERIALIZABLE);
     }

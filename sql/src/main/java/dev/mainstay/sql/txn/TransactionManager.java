@@ -229,6 +229,7 @@ public final class TransactionManager {
         }
         if (view != null) {
             transaction.snapshots().begin(view, transaction.lastCommand());
+            transaction.tables().forgetChecks();
         }
         return view != null;
     }

@@ -6,39 +6,35 @@ import dev.mainstay.statemachine.mvcc.ReadView;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 
-/// The snapshots of one transaction: that of the current statement, and those of suspended portals,
-/// of open large objects, and of statements that are calling a function. Not thread-safe.
+/// The snapshots of one transaction: the active one, which the transaction's reads use, and those
+/// that open queries and large objects have retained. A view stays open for as long as one of
+/// these snapshots refers to it. Not thread-safe.
 public final class TransactionSnapshots {
 
-    /// The saved state of a statement that is calling a function or trigger.
-    public record Outer(StatementSnapshot seen, boolean isKept) {}
+    /// A view, and the number of snapshots that refer to it: 0 once the view is closed.
+    static final class CountedView {
+        ReadView view;
+        private final long openedNanos = System.nanoTime();
+        private int references = 1;
 
-    private final List<StatementSnapshot> kept = new ArrayList<>();
+        private CountedView(ReadView view) {
+            this.view = view;
+        }
+    }
 
-    /// Those of the kept snapshots that only a loop over a query needs; see [#lend].
-    private final List<StatementSnapshot> lent = new ArrayList<>(0);
-
-    /// How often each view is pinned, and the pinned views that nothing else needs any more.
-    private final Map<ReadView, Integer> pins = new HashMap<>();
-
-    private final List<ReadView> onlyPinned = new ArrayList<>(0);
+    /// The open views, the oldest first.
+    private final List<CountedView> open = new ArrayList<>();
 
     private final LargeObjectDescriptors largeObjects = new LargeObjectDescriptors(this);
 
     private @Nullable StatementSnapshot current;
 
-    /// Whether the current view must outlive the current statement.
-    private boolean isKept;
-
     /// The number of statements that are calling a function or trigger.
     private int entered;
 
-    private boolean isExpired;
     private boolean isProvisional;
 
     /// The assumption of the last statement with an unproven snapshot; null if there was none.
@@ -53,7 +49,7 @@ public final class TransactionSnapshots {
 
     /// Whether the snapshot that REPEATABLE READ and SERIALIZABLE keep has been taken.
     boolean hasBegun() {
-        return (current != null && !isProvisional) || isExpired;
+        return current != null && !isProvisional;
     }
 
     /// Whether the snapshot was taken away, so that [#current] fails.
@@ -72,17 +68,14 @@ public final class TransactionSnapshots {
         return since == 0 ? 0 : System.nanoTime() - since;
     }
 
-    /// Closes all views. Kept snapshots must not be resumed afterwards.
+    /// Closes all views. Whoever reads one of their snapshots afterwards gets 72000.
     ///
     /// @param next the view for the rest of the transaction; null if its isolation level allows no
     ///   other
     void expire(@Nullable ReadView next) {
-        int command = current == null ? 0 : current.command();
-        close();
-        isKept = false;
-        isExpired = next == null;
+        closeViews();
         if (next != null) {
-            begin(next, command);
+            begin(next, current == null ? 0 : current.command());
         }
     }
 
@@ -104,131 +97,89 @@ public final class TransactionSnapshots {
         return current().view().position().lsn();
     }
 
+    /// Returns the active snapshot. Throws 72000 if it has expired.
     public StatementSnapshot current() {
-        if (isExpired) {
-            throw SnapshotTooOld.error();
-        }
         if (current == null) {
             throw new IllegalStateException("no statement has begun");
+        }
+        if (current.counted.references == 0) {
+            throw SnapshotTooOld.error();
         }
         return current;
     }
 
     /// Advances to another command, with the same view.
     void setCommand(int command) {
-        current = new StatementSnapshot(current().view(), command);
+        current = new StatementSnapshot(this, current().counted, command);
     }
 
+    /// Replaces the active snapshot, and takes ownership of the view.
     void begin(ReadView view, int command) {
-        closeCurrent();
-        if (kept.isEmpty() && pins.isEmpty() && entered == 0) {
-            sinceNanos = System.nanoTime();
-        }
-        current = new StatementSnapshot(view, command);
-        isKept = false;
+        var before = current;
+        var counted = new CountedView(view);
+        open.add(counted);
+        current = new StatementSnapshot(this, counted, command);
         isProvisional = false;
-    }
-
-    private void closeCurrent() {
-        if (current != null && !isKept) {
-            release(current.view());
+        if (before != null) {
+            release(before.counted);
         }
-    }
-
-    private void release(ReadView view) {
-        if (pins.containsKey(view)) {
-            onlyPinned.add(view);
-        } else {
-            view.close();
-        }
+        sinceNanos = open.getFirst().openedNanos;
     }
 
     public LargeObjectDescriptors largeObjects() {
         return largeObjects;
     }
 
-    /// Returns the current snapshot, whose view stays open at least until [#unpin]. Unlike loans,
-    /// pins may end in any order.
-    StatementSnapshot pin() {
-        pins.merge(current().view(), 1, Integer::sum);
-        return current();
+    /// Returns the active snapshot, which stays readable until [StatementSnapshot#release] or the
+    /// end of the transaction.
+    public StatementSnapshot retain() {
+        var snapshot = current();
+        snapshot.counted.references++;
+        return snapshot;
     }
 
-    void unpin(StatementSnapshot snapshot) {
-        var view = snapshot.view();
-        var left = pins.computeIfPresent(view, (_, count) -> count == 1 ? null : count - 1);
-        if (left == null && onlyPinned.remove(view)) {
-            view.close();
+    void release(CountedView counted) {
+        if (counted.references > 0 && --counted.references == 0) {
+            open.remove(open.lastIndexOf(counted));
+            sinceNanos = open.isEmpty() ? 0 : open.getFirst().openedNanos;
+            counted.view.close();
         }
     }
 
-    /// Runs `work` with a pinned snapshot as the current one. Throws 72000 if it has expired.
-    public <T> T withPinned(StatementSnapshot snapshot, Supplier<T> work) {
-        if (!pins.containsKey(snapshot.view())) {
-            throw SnapshotTooOld.error();
+    /// See [StatementSnapshot#call].
+    <T extends @Nullable Object> T call(StatementSnapshot snapshot, Supplier<T> work) {
+        var outer = current;
+        if (snapshot.counted.references > 0) {
+            snapshot.counted.references++;
         }
-        var present = current;
         current = snapshot;
         try {
             return work.get();
         } finally {
-            current = present;
+            if (current != null) {
+                release(current.counted);
+            }
+            current = outer;
+        }
+    }
+
+    /// Runs a function or trigger. Its statements leave the snapshot of its caller alone.
+    public <T extends @Nullable Object> T callNested(Supplier<T> work) {
+        entered++;
+        try {
+            return call(current(), work);
+        } finally {
+            entered--;
         }
     }
 
     /// Makes the current view available to other transactions, and keeps it until this transaction
     /// ends.
-    @SuppressWarnings("ReferenceEquality") // a view is what it is
     SharedView share() {
-        keep();
-        var raw = current().view();
-        var shared = new SharedView(raw);
-        kept.replaceAll(one ->
-                one.view() == raw ? new StatementSnapshot(shared.owner(), one.command()) : one);
-        current = new StatementSnapshot(shared.owner(), current().command());
+        var counted = retain().counted;
+        var shared = new SharedView(counted.view);
+        counted.view = shared.owner();
         return shared;
-    }
-
-    /// Returns the current snapshot and keeps it until the transaction ends, for a portal that
-    /// continues later with [#resume].
-    public StatementSnapshot keep() {
-        var snapshot = lend();
-        lent.removeIf(one -> one.view().equals(snapshot.view()));
-        return snapshot;
-    }
-
-    /// Like [#keep], but only until [#giveBack]. The caller must give the snapshot back before the
-    /// function that it runs in returns.
-    public StatementSnapshot lend() {
-        if (!isKept) {
-            kept.add(current());
-            lent.add(current());
-            isKept = true;
-            return current();
-        }
-        // A copy, because [#giveBack] must not take it for the loan of an enclosing loop.
-        return new StatementSnapshot(current().view(), current().command());
-    }
-
-    /// Ends a [#lend]. The view closes unless a portal or the current statement needs it.
-    @SuppressWarnings("ReferenceEquality") // an equal snapshot may be that of an enclosing loop
-    public void giveBack(StatementSnapshot snapshot) {
-        if (lent.removeIf(one -> one == snapshot)) {
-            kept.remove(kept.lastIndexOf(snapshot));
-            if (current != null && current.view() == snapshot.view()) {
-                isKept = false;
-            } else {
-                release(snapshot.view());
-            }
-        }
-    }
-
-    public void resume(StatementSnapshot snapshot) {
-        if (current != null && !isKept) {
-            kept.add(current);
-        }
-        current = snapshot;
-        isKept = true;
     }
 
     /// Returns the nesting depth of function and trigger calls.
@@ -236,39 +187,22 @@ public final class TransactionSnapshots {
         return entered;
     }
 
-    /// Whether a statement other than the current one may continue later.
+    /// Whether a snapshot other than the active one may be read later.
     boolean hasOthers() {
-        return entered > 0 || !kept.isEmpty() || !pins.isEmpty();
+        return open.size() > 1 || (!open.isEmpty() && open.getFirst().references > 1);
     }
 
-    /// Interrupts the current statement for a function or trigger. Other statements may begin and
-    /// end until [#leave] returns to the interrupted one.
-    public Outer enter() {
-        var outer = new Outer(current(), isKept);
-        entered++;
-        isKept = true;
-        return outer;
-    }
-
-    @SuppressWarnings("ReferenceEquality") // a view is what it is
-    public void leave(Outer outer) {
-        entered--;
-        if (current != null && current.view() != outer.seen.view()) {
-            closeCurrent();
+    private void closeViews() {
+        for (var counted : open) {
+            counted.references = 0;
+            counted.view.close();
         }
-        current = outer.seen;
-        isKept = outer.isKept;
+        open.clear();
+        sinceNanos = 0;
     }
 
     void close() {
-        pins.clear();
-        onlyPinned.forEach(ReadView::close);
-        onlyPinned.clear();
-        closeCurrent();
-        kept.forEach(one -> one.view().close());
-        kept.clear();
-        lent.clear();
-        sinceNanos = 0;
+        closeViews();
         current = null;
     }
 }

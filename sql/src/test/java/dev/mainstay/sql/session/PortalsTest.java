@@ -62,7 +62,7 @@ class PortalsTest {
         add("b", true);
         add("c", false);
 
-        assertThatThrownBy(portals::rollback).hasMessage("the disk is gone");
+        assertThatThrownBy(portals::endTransaction).hasMessage("the disk is gone");
 
         assertThat(closed).containsExactly("a", "b", "c");
         assertThat(portals.find("b")).isNull();

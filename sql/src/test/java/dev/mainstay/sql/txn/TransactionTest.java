@@ -69,20 +69,20 @@ class TransactionTest {
     }
 
     @Test
-    void lentSnapshot_endsWithItsLoop_unlessAPortalHasKeptIt() {
+    void retainedSnapshot_keepsItsRows_untilItsLastReaderReleasesIt() {
         var transaction = begin(Isolation.READ_COMMITTED);
         var snapshots = transaction.snapshots();
-        var outer = snapshots.lend();
-        snapshots.giveBack(snapshots.lend());
-        assertThat(snapshots.hasOthers()).isTrue();
+        var first = snapshots.retain();
+        var second = snapshots.retain();
+        transaction.put(bytes("a"), bytes("1"));
         transaction.beginStatement(true);
-        snapshots.giveBack(outer);
-        assertThat(snapshots.hasOthers()).isFalse();
+        first.release();
 
-        var shared = snapshots.lend();
-        snapshots.keep();
-        snapshots.giveBack(shared);
+        assertThat(second.call(() -> rows(transaction, false))).isEmpty();
+        assertThat(rows(transaction, false)).containsExactly("a1");
         assertThat(snapshots.hasOthers()).isTrue();
+        second.release();
+        assertThat(snapshots.hasOthers()).isFalse();
     }
 
     @Test
