@@ -8,8 +8,10 @@ import dev.mainstay.sql.ast.SessionStmt.VariableSetKind;
 import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.service.MemberSettings;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// Implements `ha.alter_node()` by running an ALTER SYSTEM inside the calling statement.
 final class AlterNode implements MemberSettings {
@@ -33,10 +35,12 @@ final class AlterNode implements MemberSettings {
         var statement =
                 new AlterSystemStmt(new VariableSetStmt(kind, name, values, List.of(), false));
         var source = new StatementSource("", new RawStmt(statement, 0, 0));
-        context.runNested(false, () -> {
-            context.beginStatement(true);
-            var _ = context.engine().executeDdl(source, context.work());
-        });
+        context.runNested(
+                false,
+                () -> {
+                    context.beginStatement(true);
+                    var _ = context.engine().executeDdl(source, context.work());
+                });
         var change = AuditedChange.of(statement);
         if (change != null) {
             context.client.audit(change);

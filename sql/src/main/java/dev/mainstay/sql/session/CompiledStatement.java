@@ -1,14 +1,16 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.ast.PreparableStmt;
+import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.session.Engine.Prepared;
 import dev.mainstay.sql.txn.ReadProof;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// A statement that is ready to run, possibly many times.
 ///

@@ -1,19 +1,17 @@
 package dev.mainstay.sql.session;
 
-import java.util.stream.Stream;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.SessionStmt.ClosePortalStmt;
 import dev.mainstay.sql.ast.SessionStmt.DeclareCursorStmt;
-import dev.mainstay.sql.ast.SessionStmt.FetchDirection;
 import dev.mainstay.sql.ast.SessionStmt.FetchStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.execute.Rows;
-import java.util.ArrayList;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Executes DECLARE, FETCH, MOVE and CLOSE.
 final class CursorCommands {

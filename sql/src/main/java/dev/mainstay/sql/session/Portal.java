@@ -1,16 +1,14 @@
 package dev.mainstay.sql.session;
 
-import java.util.function.Supplier;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.execute.store.RowBuffer;
 import dev.mainstay.sql.txn.RowMoves;
-import dev.mainstay.sql.txn.SnapshotTooOld;
-import dev.mainstay.sql.txn.StatementSnapshot;
-import java.util.Arrays;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /// A statement with its arguments, ready to run or partly read. Bind and DECLARE create portals.
 final class Portal {

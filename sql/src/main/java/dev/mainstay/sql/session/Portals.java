@@ -3,13 +3,15 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Backend;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// A session's portals by name. A cursor is a portal.
 final class Portals {
@@ -90,7 +92,9 @@ final class Portals {
 
     /// Stores the rows of the cursors of FOR loops, before a procedure ends its transaction.
     void holdPinned() {
-        list().stream().filter(portal -> portal.isPinned && portal.canBeHeld()).forEach(Portal::hold);
+        list().stream()
+                .filter(portal -> portal.isPinned && portal.canBeHeld())
+                .forEach(Portal::hold);
     }
 
     /// Closes the portals that end with their transaction.

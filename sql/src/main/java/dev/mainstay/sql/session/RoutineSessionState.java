@@ -47,7 +47,8 @@ final class RoutineSessionState implements CallEnvironment {
         int functions = routine.kind() == RoutineKind.FUNCTION ? 1 : 0;
         context.addFunctions(functions);
         try {
-            return context.callNested(routine.volatility() != Volatility.VOLATILE, () -> run(routine, code));
+            return context.callNested(
+                    routine.volatility() != Volatility.VOLATILE, () -> run(routine, code));
         } finally {
             depth--;
             context.addFunctions(-functions);
@@ -55,15 +56,15 @@ final class RoutineSessionState implements CallEnvironment {
     }
 
     private <T extends @Nullable Object> T run(Routine routine, Inner<T> code) {
-            if (routine.isSecurityDefiner()) {
-                // A cursor or set_config() lets the statement and the setting differ.
-                if (context.asOf.isSet() || context.view().pastRevision() != 0) {
-                    AccessControl.checkExecuteInPast(
-                            context.view(), context.state.currentRole(), routine);
-                }
-                return asOwner(routine, code);
+        if (routine.isSecurityDefiner()) {
+            // A cursor or set_config() lets the statement and the setting differ.
+            if (context.asOf.isSet() || context.view().pastRevision() != 0) {
+                AccessControl.checkExecuteInPast(
+                        context.view(), context.state.currentRole(), routine);
             }
-            return routine.settings().isEmpty() ? code.run() : withSettings(routine, code);
+            return asOwner(routine, code);
+        }
+        return routine.settings().isEmpty() ? code.run() : withSettings(routine, code);
     }
 
     @Override

@@ -1,10 +1,12 @@
 package dev.mainstay.sql.session;
 
-import java.util.stream.LongStream;
 import dev.mainstay.sql.execute.Rows;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Iterator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.LongStream;
 
 /// A started statement: its rows, which are pulled one by one, and its command tag.
 ///

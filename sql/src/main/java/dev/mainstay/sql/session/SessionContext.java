@@ -1,6 +1,5 @@
 package dev.mainstay.sql.session;
 
-import java.util.function.Supplier;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.error.Notice;
@@ -17,10 +16,13 @@ import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /// All state of one session, shared by the classes that execute its statements. Also coordinates
 /// what spans several parts: beginning a statement, calling a function, commit and rollback.

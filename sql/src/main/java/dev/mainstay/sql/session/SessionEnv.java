@@ -1,7 +1,6 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.CatalogSnapshot;
-import java.util.function.Supplier;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.function.Env;
@@ -11,9 +10,12 @@ import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Formats;
-import java.util.SplittableRandom;
-import java.util.random.RandomGenerator;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /// The session's implementation of [Env], through which SQL functions reach it.
 final class SessionEnv implements Env {

@@ -6,8 +6,9 @@
 /// - Entry points: [Sessions], [Session], [SessionClient], [Login], and [Engine], the seam to the
 ///   parser, planner and executor.
 /// - The path of a statement: [StatementSource], [StatementCompiler], [TableFromQuery],
-///   [CompiledStatement], [NamedStatements], [Portal], [Portals], [PortalRunner], [OpenQuery], [PortalRows], [CursorMove], [StoredRows],
-///   [StatementDispatcher], [RunningStatement], [CommandTag], [FunctionCallMessage].
+///   [CompiledStatement], [NamedStatements], [Portal], [Portals], [PortalRunner], [OpenQuery],
+///   [PortalRows], [CursorMove], [StoredRows], [StatementDispatcher], [RunningStatement],
+///   [CommandTag], [FunctionCallMessage].
 /// - Utility statements: the classes named `…Command` and `…Commands`, [FreshTable], [AlterNode].
 /// - Session state: [SessionContext], [SessionState], [SessionEnv], [SeededRandom], [SessionRole],
 ///   [InitialSettings], [SearchPath], [ReadMode], [SessionAsOf], [TemporarySchema],

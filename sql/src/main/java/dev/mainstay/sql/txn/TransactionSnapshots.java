@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /// The snapshots of one transaction: the active one, which the transaction's reads use, and those
-/// that open queries and large objects have retained. A view stays open for as long as one of
-/// these snapshots refers to it. Not thread-safe.
+/// that open queries and large objects have retained. A view stays open for as long as one of these
+/// snapshots refers to it. Not thread-safe.
 public final class TransactionSnapshots {
 
     /// A view, and the number of snapshots that refer to it: 0 once the view is closed.
