@@ -54,7 +54,7 @@ public final class TransactionSnapshots {
 
     /// Whether the snapshot was taken away, so that [#current] fails.
     boolean isExpired() {
-        return isExpired;
+        return current != null && current.counted.references == 0;
     }
 
     /// Lets the next statement replace the current view, at any isolation level.
@@ -102,7 +102,7 @@ public final class TransactionSnapshots {
         if (current == null) {
             throw new IllegalStateException("no statement has begun");
         }
-        if (current.counted.references == 0) {
+        if (isExpired()) {
             throw SnapshotTooOld.error();
         }
         return current;
