@@ -51,6 +51,13 @@ groups:
         annotations:
           summary: "A subscription of {{ $labels.job }} is failing"
           description: "Its publisher keeps all changes meanwhile, and may fill its disk. The column error of ha.subscriptions says why."
+      - alert: MainstayJobFailing
+        expr: mainstay_jobs_failing > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A background job on {{ $labels.instance }} is failing"
+          description: "The other jobs go on. The column error of ha.jobs says why."
       - alert: MainstayBehind
         expr: mainstay_staleness_seconds > 30
         for: 2m

@@ -16,6 +16,7 @@ import dev.mainstay.server.cluster.Switchover;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.console.Console;
 import dev.mainstay.server.gateway.GroupGateway;
+import dev.mainstay.server.job.Jobs;
 import dev.mainstay.server.kv.EtcdServices;
 import dev.mainstay.server.kv.SnapshotSource;
 import dev.mainstay.server.kv.json.JsonGateway;
@@ -34,10 +35,12 @@ import dev.mainstay.server.telemetry.FileHandles;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.server.transport.GrpcPort;
 import dev.mainstay.server.transport.GrpcTls;
+import dev.mainstay.server.transport.Halt;
 import dev.mainstay.server.transport.NodeThreads;
 import dev.mainstay.server.trust.AuthorityReplication;
 import dev.mainstay.server.trust.ConfiguredTls;
 import dev.mainstay.server.trust.SharedRevocations;
+import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.statemachine.tuning.Thresholds;
 
 import io.grpc.MethodDescriptor;
@@ -65,13 +68,17 @@ public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
     private static final long DRAIN_SECONDS = 5;
-    private static final long SQL_UPKEEP_MILLIS = 1_000;
-    private static final long SQL_TICK_MILLIS = 50;
 
     private final NodeConfig config;
     private final Identity identity;
     private final NodeThreads threads = new NodeThreads();
-    private final NodeUpkeep upkeep = new NodeUpkeep(threads);
+    private final Jobs jobs =
+            new Jobs(
+                    System::nanoTime,
+                    this::leads,
+                    threads::isStopping,
+                    failure ->
+                            Halt.now("a background job met a failing disk: " + failure, failure));
     private final Metrics metrics = new Metrics();
     private final NodeReplication core;
     private final GroupGateway gateway;
@@ -116,7 +123,7 @@ public final class Node implements AutoCloseable {
         // The health checks open last, so that a node that is ready accepts every client.
         http = HttpPort.open(config, gateway, metrics, httpSecurity);
         http.serve(Console.PATH, new Console(config, sql.sessions(), sql.passwordLogin()));
-        scheduleUpkeep();
+        startJobs();
         registerGauges();
     }
 
@@ -196,7 +203,8 @@ public final class Node implements AutoCloseable {
                 core.log::replaceState,
                 core.links::isFetching,
                 core.log::gauges,
-                archiver);
+                archiver,
+                jobs);
     }
 
     private @Nullable Tls httpTls() {
@@ -214,10 +222,10 @@ public final class Node implements AutoCloseable {
                         config.limits(),
                         () -> made(snapshot.create()),
                         authenticators);
-        upkeep.onTimer(SQL_UPKEEP_MILLIS, etcd::checkDivergence);
-        upkeep.onTimer(1_000, () -> etcd.checkSlowClients(System.nanoTime()));
-        upkeep.every(SQL_UPKEEP_MILLIS, etcd::syncUsers);
-        upkeep.onTimer(config.raft().electionTimeout().toMillis(), etcd::checkLeader);
+        jobs.onTimer("check divergence", etcd::checkDivergence);
+        jobs.onTimer("check etcd clients", () -> etcd.checkSlowClients(System.nanoTime()));
+        jobs.onTimer("check etcd leader", etcd::checkLeader).every(config.raft().electionTimeout());
+        jobs.everywhere("sync etcd users", etcd::syncUsers);
         var json = new ArrayList<ServerServiceDefinition>(etcd.definitions());
         json.add(etcd.guarded(watches));
         var services = new ArrayList<ServerServiceDefinition>(json);
@@ -271,7 +279,7 @@ public final class Node implements AutoCloseable {
         metrics.add("gateway", gateway::gauges);
         metrics.add("links", core.links::gauges);
         metrics.add("archive", archiver::gauges);
-
+        metrics.add("jobs", jobs::gauges);
         metrics.add("file_handles", FileHandles.OF_PROCESS::gauges);
         sql.registerMetrics(metrics);
         var disk = config.directory().toFile();
@@ -289,19 +297,25 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private void scheduleUpkeep() {
-        threads.upkeep(() -> sql.warmUp(threads::isStopping));
-        core.schedule(upkeep);
-        upkeep.every(SQL_UPKEEP_MILLIS, sql::runUpkeep);
-        upkeep.every(500, archiver::runUpkeep);
+    private void startJobs() {
+        SqlThreads.execute("sql-warmup", () -> sql.warmUp(threads::isStopping));
+        core.addJobs(jobs);
+        jobs.everywhere("hold log for archive", archiver::runUpkeep).every(Duration.ofMillis(500));
         var disk = config.directory().toFile();
-        upkeep.every(1_000, () -> sql.sessions().load().sample(disk.getUsableSpace()));
-        upkeep.onTimer(SQL_TICK_MILLIS, sql::tick);
+        jobs.everywhere("sample load", () -> sql.sessions().load().sample(disk.getUsableSpace()));
         if (tls != null) {
-            upkeep.every(10_000, this::recheckCertificates);
-            upkeep.every(1_000, new SharedRevocations(config.directory(), gateway)::sync);
-            upkeep.every(1_000, () -> certificates.run(gateway, core.links::channel));
+            jobs.everywhere("reload certificates", this::recheckCertificates)
+                    .every(Duration.ofSeconds(10));
+            jobs.everywhere(
+                    "share revocations", new SharedRevocations(config.directory(), gateway)::sync);
+            jobs.everywhere(
+                    "share authority", () -> certificates.run(gateway, core.links::channel));
         }
+        jobs.start(threads.timer());
+    }
+
+    private boolean leads() {
+        return sql.leads();
     }
 
     /// Reloads the TLS files, and closes connections whose client certificate is no longer trusted.

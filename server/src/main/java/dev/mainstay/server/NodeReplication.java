@@ -20,6 +20,7 @@ import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.group.GroupStateMachine;
 import dev.mainstay.server.group.StoreDirectory;
+import dev.mainstay.server.job.Jobs;
 import dev.mainstay.server.peer.PeerLinks;
 import dev.mainstay.server.peer.PeerService;
 import dev.mainstay.server.peer.ServedCheckpoints;
@@ -44,6 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -90,7 +92,7 @@ final class NodeReplication {
                         openDirectory(),
                         new StoreFiles(config.storage(), feed, gateway.leaseListener()),
                         gateway.awaited(),
-                        new NodeUpkeep(threads)::later,
+                        threads::later,
                         holds);
         links =
                 new PeerLinks(
@@ -188,15 +190,26 @@ final class NodeReplication {
                 encryption);
     }
 
-    void schedule(NodeUpkeep upkeep) {
-        upkeep.onTimer(300, links::reconnect);
-        upkeep.every(10_000, this::deleteOldCheckpoints);
-        upkeep.every(10_000, this::publishAddresses);
-        upkeep.everyIfDue(100, siteWatch::isDue, siteWatch::check);
-        upkeep.every(5_000, new MissingMajority(gateway)::check);
-        upkeep.every(2_000, () -> exposure.markCluster(gateway));
+    void addJobs(Jobs jobs) {
+        var rarely = Duration.ofSeconds(10);
+        jobs.onTimer("reconnect members", links::reconnect).every(Duration.ofMillis(300));
+        jobs.everywhere("delete old checkpoints", this::deleteOldCheckpoints).every(rarely);
+        jobs.everywhere("publish addresses", this::publishAddresses).every(rarely);
+        jobs.everywhere("watch other site", this::watchOtherSite)
+                .every(Duration.ofMillis(100))
+                .mayRunLong();
+        jobs.everywhere("check majority", new MissingMajority(gateway)::check)
+                .every(Duration.ofSeconds(5));
+        jobs.everywhere("mark exposure", () -> exposure.markCluster(gateway))
+                .every(Duration.ofSeconds(2));
         if (raftTls != null) {
-            upkeep.every(1_000, () -> raftTls.runUpkeep(gateway));
+            jobs.everywhere("switch raft tls", () -> raftTls.runUpkeep(gateway));
+        }
+    }
+
+    private void watchOtherSite() throws InterruptedException {
+        if (siteWatch.isDue()) {
+            siteWatch.check();
         }
     }
 
@@ -209,13 +222,9 @@ final class NodeReplication {
         }
     }
 
-    private void deleteOldCheckpoints() {
-        try {
-            checkpoints.deleteUnused();
-            source.runUpkeep();
-        } catch (IOException e) {
-            LOG.warn("an old checkpoint or log could not be deleted", e);
-        }
+    private void deleteOldCheckpoints() throws IOException {
+        checkpoints.deleteUnused();
+        source.runUpkeep();
     }
 
     /// Returns the gRPC services that other nodes call.

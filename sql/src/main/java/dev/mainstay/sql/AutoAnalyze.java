@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.memory.Containment;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.table.StoredTables;
@@ -13,9 +14,9 @@ import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.TransactionManager;
+
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /// Analyzes the tables that have changed enough, by the rules and settings of PostgreSQL's
@@ -32,9 +33,6 @@ public final class AutoAnalyze {
     private final Sessions sessions;
     private final CatalogStore catalogs;
 
-    /// When the last round began, by [System#nanoTime].
-    private long lastRound = System.nanoTime();
-
     AutoAnalyze(
             TransactionManager transactions,
             StoredTables tables,
@@ -46,36 +44,54 @@ public final class AutoAnalyze {
         this.catalogs = catalogs;
     }
 
-    /// Whether `autovacuum_naptime` has passed since the last round.
-    public boolean isDue() {
-        return System.nanoTime() - lastRound
-                >= TimeUnit.SECONDS.toNanos(sessions.setting("autovacuum_naptime"));
-    }
-
-    /// Runs one round.
+    /// Runs one round. Whatever goes wrong with one table, the others are analyzed.
     ///
-    /// @param failures receives the name of each table that could not be analyzed, and why
+    /// @param failures receives each table or database that could not be analyzed, and why
     public void run(BiConsumer<String, SqlException> failures) {
-        lastRound = System.nanoTime();
         var databases = sessions.currentCatalog().databases();
         if (!isOn() || !transactions.store().allows(Feature.AUTO_ANALYZE)) {
             return;
         }
         tables.countChanges();
         if (!transactions.store().isStandby()) {
-            databases.forEach(one -> run(sessions.currentCatalog(one.oid()), failures));
+            for (var database : databases) {
+                contain(
+                        "database " + database.name(),
+                        () -> run(sessions.currentCatalog(database.oid()), failures),
+                        failures);
+            }
         }
     }
 
     private void run(CatalogView catalog, BiConsumer<String, SqlException> failures) {
         for (var table : catalog.relations()) {
-            try {
-                if (!transactions.store().isStandby() && isDue(table, catalog) && isOn()) {
-                    analyze(catalog.databaseOid(), table.oid());
-                }
-            } catch (SqlException e) {
-                failures.accept(table.name(), e);
+            if (isAnalyzed(table)) {
+                contain(name(table, catalog), () -> analyzeIfDue(table, catalog), failures);
             }
+        }
+    }
+
+    private static void contain(
+            String name, Runnable work, BiConsumer<String, SqlException> failures) {
+        try {
+            Containment.run(work);
+        } catch (SqlException e) {
+            failures.accept(name, e);
+        }
+    }
+
+    private static String name(Relation table, CatalogView catalog) {
+        var schema = catalog.namespace(table.namespace());
+        return "table %s.%s.%s"
+                .formatted(
+                        catalog.currentDatabase().name(),
+                        schema == null ? "?" : schema.name(),
+                        table.name());
+    }
+
+    private void analyzeIfDue(Relation table, CatalogView catalog) {
+        if (!transactions.store().isStandby() && isDue(table, catalog) && isOn()) {
+            analyze(catalog.databaseOid(), table.oid());
         }
     }
 
@@ -83,13 +99,14 @@ public final class AutoAnalyze {
         return SettingRules.value("autovacuum", catalogs.system()).equals("on");
     }
 
+    private static boolean isAnalyzed(Relation table) {
+        return AnalyzeTables.isStored(table)
+                && table.session() == 0
+                && (!table.options().containsKey("autovacuum_enabled")
+                        || table.isOn("autovacuum_enabled"));
+    }
+
     private boolean isDue(Relation table, CatalogView catalog) {
-        if (!AnalyzeTables.isStored(table)
-                || table.session() != 0
-                || (table.options().containsKey("autovacuum_enabled")
-                        && !table.isOn("autovacuum_enabled"))) {
-            return false;
-        }
         var known = catalog.statistics(table.oid());
         double threshold =
                 option(table, "autovacuum_analyze_threshold")

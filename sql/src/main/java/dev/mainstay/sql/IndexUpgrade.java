@@ -56,16 +56,25 @@ public final class IndexUpgrade {
         return catalog.epoch() != cleanEpoch;
     }
 
-    /// Tries each outdated index once, and reports one sentence about each.
+    /// Tries each outdated index once, and reports one sentence about each that it has dealt with.
+    /// Throws the last error that has left an index for a later try.
     public void run(Consumer<String> report) {
         var catalog = sessions.currentCatalog();
+        SqlException failure = null;
         for (var index : KeyVersions.outdated(catalog)) {
             var table = Objects.requireNonNull(catalog.tableOfIndex(index.oid()));
             var schema = catalog.namespace(table.namespace());
             if (schema != null) {
                 var name = SqlQuoting.quote(schema.name(), index.name());
-                report.accept("index " + name + upgrade(index, name));
+                try {
+                    report.accept("index " + name + upgrade(index, name));
+                } catch (SqlException e) {
+                    failure = e.prefixed("index " + name + " still has the old form of keys: ");
+                }
             }
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 
@@ -78,7 +87,7 @@ public final class IndexUpgrade {
             if (TRANSIENT.contains(e.code().substring(0, 2))
                     || sessions.currentCatalog().tableOfIndex(index.oid()) == null
                     || e.code().equals("42P01")) {
-                return " still has the old form of keys, and is tried again: " + e.getMessage();
+                throw e;
             }
             CatalogRepair.invalidate(transactions, new CatalogStore(), index.oid());
             return " is invalid, and queries do not use it until REINDEX succeeds: "

@@ -1,13 +1,17 @@
 package dev.mainstay.server.sql;
 
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.memory.Containment;
 import dev.mainstay.sql.session.Sessions;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Runs a short internal session after each start. It proves that the node has caught up, reads the
 /// catalog, and loads the classes that statements need. Otherwise the first clients would wait for
@@ -31,10 +35,14 @@ final class SqlWarmup {
         boolean isDone = false;
         while (!isDone && !isStopping.getAsBoolean()) {
             try {
-                run(sessions);
+                Containment.run(() -> run(sessions));
                 isDone = true;
             } catch (SqlException e) {
-                LOG.debug("no statement can be carried out yet", e);
+                // A bug would only repeat itself. Clients' statements may work all the same.
+                isDone = e.getCause() != null && !isStopping.getAsBoolean();
+                LOG.atLevel(isDone ? Level.ERROR : Level.DEBUG)
+                        .setCause(e)
+                        .log("the warm-up has failed");
             }
             if (!isDone) {
                 LockSupport.parkNanos(PAUSE_NANOS);

@@ -1,11 +1,12 @@
 package dev.mainstay.server.telemetry;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Maps the node's internal metric names to names that follow Prometheus' conventions.
 ///
@@ -128,6 +129,7 @@ final class MetricNames {
                             "store.unfolded_transactions",
                             "Large transactions that are committed and not yet folded."),
                     counter("store.lsn", "applied_bytes", "Bytes of commands that were applied."),
+                    plain("jobs.failing", "Background jobs that keep failing, or are stuck."),
                     plain("subscriptions.failing", "Subscriptions that an error has stopped."),
                     plain("store.bytes_on_disk", "Bytes of the state on disk."),
                     plain("store.cache_bytes", "Bytes of memory for blocks and what is written."),

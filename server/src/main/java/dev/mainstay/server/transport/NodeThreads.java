@@ -1,6 +1,7 @@
 package dev.mainstay.server.transport;
 
 import dev.mainstay.server.gateway.GroupGateway;
+
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -14,6 +15,10 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -22,8 +27,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The event loop, the storage threads, the timer and the upkeep threads of a node.
 public final class NodeThreads {
@@ -99,8 +102,15 @@ public final class NodeThreads {
         return timer;
     }
 
-    /// Runs a task on a new thread: for rare, slow work that must not queue behind clients' reads.
-    public void upkeep(Runnable run) {
+    /// Runs a task in 10 seconds on a new thread, where it may block: closing a store flushes it.
+    /// Does nothing if the node is stopping.
+    public void later(Runnable run) {
+        if (!isStopping) {
+            var _ = timer.schedule(() -> upkeep(run), 10, TimeUnit.SECONDS);
+        }
+    }
+
+    private void upkeep(Runnable run) {
         Thread.ofPlatform()
                 .daemon()
                 .name("upkeep")

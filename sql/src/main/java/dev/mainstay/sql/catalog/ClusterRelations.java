@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.type.Oids;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ final class ClusterRelations {
                         new ColumnSpec("is_member", Oids.BOOL),
                         new ColumnSpec("is_reachable", Oids.BOOL)));
         all.add(subscriptions());
+        all.add(jobs());
         all.addAll(intake());
         all.addAll(load());
         all.add(
@@ -119,6 +121,24 @@ final class ClusterRelations {
                         new ColumnSpec("tuples_done", Oids.INT8),
                         new ColumnSpec("tuples_total", Oids.INT8),
                         text("query")));
+    }
+
+    private static Relation jobs() {
+        return relation(
+                33,
+                "jobs",
+                text("member"),
+                text("name"),
+                text("runs_on"),
+                text("state"),
+                timestamp("last_run"),
+                new ColumnSpec("last_run_ms", Oids.FLOAT8),
+                timestamp("last_success"),
+                new ColumnSpec("failures", Oids.INT4),
+                timestamp("failing_since"),
+                timestamp("last_failure"),
+                text("sqlstate"),
+                text("error"));
     }
 
     private static Relation subscriptions() {

@@ -1,8 +1,9 @@
 package dev.mainstay.sql.service;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Supplies the rows of system views that only the node or the session knows, such as
 /// `pg_stat_activity`, `pg_locks`, `pg_prepared_statements` and `pg_cursors`.
@@ -11,4 +12,9 @@ public interface ServerRows {
     /// Returns a view's rows as maps from column name to value; a missing column is null. Empty for
     /// an unknown view.
     List<Map<String, @Nullable Object>> rows(String relation);
+
+    /// Describes the background jobs of these members that keep failing or are stuck.
+    default List<String> jobProblems(List<String> members) {
+        return List.of();
+    }
 }

@@ -14,13 +14,15 @@ import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Types;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Builds the system views about sessions: their activity, locks, cursors, prepared statements and
 /// statistics.
@@ -52,6 +54,8 @@ final class SessionViews implements ServerRows {
             case "pg_stat_replication" -> completed(senders());
             case "ha.activity" -> completed(fromAllMembers("pg_stat_activity"));
             case "ha.load_history" -> loadHistory();
+            case "ha.jobs" ->
+                    JobView.visible(fromAllMembers(JobView.REQUEST), context.state.isSuperuser());
             case "ha.progress" ->
                     new ProgressViews(context).visible(fromAllMembers(ProgressViews.REQUEST));
             case "ha.locks" -> fromAllMembers("pg_locks");
@@ -76,6 +80,11 @@ final class SessionViews implements ServerRows {
             case "pg_locks" -> new LockView(context.node, context).rows();
             default -> List.of();
         };
+    }
+
+    @Override
+    public List<String> jobProblems(List<String> members) {
+        return JobView.problems(context.env.engine().cluster(), members);
     }
 
     private Map<String, @Nullable Object> archiver() {

@@ -3,6 +3,7 @@ package dev.mainstay.sql.system;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.Cluster.Node;
 import dev.mainstay.sql.setting.StandbyNames;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -29,6 +30,8 @@ final class HealthTable {
         var archive = cluster.archive();
         var problems = new ArrayList<>(archive == null ? List.of() : archive.problems());
         problems.addAll(SubscriptionTables.problems(request));
+        var up = all.stream().filter(Node::isUp).map(Node::name).toList();
+        problems.addAll(request.env().session().serverRows().jobProblems(up));
         if (cluster.site() != Cluster.Site.STANDBY && lacksStandbys(request, all)) {
             problems.add("commits wait for the members in synchronous_standby_names");
         }

@@ -6,11 +6,13 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.SystemTables;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Maps each computed relation of `pg_catalog` and `ha` to the code that produces its rows. A
 /// relation that is not listed here is empty, because its kind of object does not exist.
@@ -115,6 +117,7 @@ public final class SystemCatalog implements SystemTables {
         }
         tables.put("ha.activity", served("ha.activity"));
         tables.put("ha.locks", served("ha.locks"));
+        tables.put("ha.jobs", served("ha.jobs"));
         tables.put("ha.load_history", served("ha.load_history"));
         tables.put("ha.progress", served("ha.progress"));
         tables.put("ha.pg_stat_statements", served("ha.pg_stat_statements"));

@@ -2,12 +2,19 @@ package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.SessionAsyncCommits.Author;
 import dev.mainstay.sql.txn.TransactionStatus;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Commit;
 import dev.mainstay.statemachine.command.Command.VoidTxn;
 import dev.mainstay.statemachine.command.Verdict;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,9 +27,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Tracks the commits that this node acknowledged before a majority had them, until their outcome
 /// is known, also across a restart. Commits that a change of leader lost are recorded in
@@ -144,7 +148,8 @@ public final class AsyncCommitTracker implements AutoCloseable {
             }
             files.deleteDecided();
         } catch (IOException e) {
-            LOG.warn("what was promised before cannot be looked after", e);
+            throw new SqlException(
+                    SqlState.IO_ERROR, "could not access the files of async commits: " + e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
