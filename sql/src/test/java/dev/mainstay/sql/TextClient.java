@@ -23,19 +23,25 @@ final class TextClient implements SessionClient {
 
     /// What a session answers to a text.
     String ask(Session session, String sql) {
+        return ask(session, () -> session.query(sql));
+    }
+
+    /// What a session answers to some messages and a Sync.
+    String ask(Session session, Runnable messages) {
         text.setLength(0);
         formats = session.formats();
         try {
-            session.query(sql);
+            messages.run();
+            session.sync();
         } catch (SqlException e) {
             var error = session.fail(e);
             line("! " + error.code() + " " + error.getMessage());
+            session.sync();
         }
-        session.sync();
         return text.toString();
     }
 
-    private void line(String line) {
+    void line(String line) {
         text.append(line).append('\n');
     }
 

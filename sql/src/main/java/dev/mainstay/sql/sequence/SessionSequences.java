@@ -91,10 +91,26 @@ public final class SessionSequences implements Sequences {
         checkWritable("nextval");
         var relation = locked(seen);
         long value = allocator.next(relation);
+        env.session().retries().save(new Saved(relation.oid()), () -> save(relation.oid()));
         given.put(relation.oid(), value);
         lastUsed = relation.oid();
         last = value;
         return value;
+    }
+
+    /// Names the values of one sequence in the session's retry log.
+    private record Saved(int sequence) {}
+
+    /// Returns an action that restores `currval` of a sequence, and `lastval`.
+    private Runnable save(int sequence) {
+        var value = given.get(sequence);
+        var lastValue = last;
+        int lastSequence = lastUsed;
+        return () -> {
+            given.compute(sequence, (_, _) -> value);
+            last = lastValue;
+            lastUsed = lastSequence;
+        };
     }
 
     @Override
@@ -125,6 +141,7 @@ public final class SessionSequences implements Sequences {
 
     @Override
     public void discard() {
+        env.session().retries().forbid();
         given.clear();
         last = null;
     }
@@ -177,6 +194,8 @@ public final class SessionSequences implements Sequences {
         checkWritable("setval");
         checkAllowed(relation, "w");
         allocator.set(locked(relation), value, isCalled);
+        // Other sessions may draw from the new position at once, so it cannot be taken back.
+        env.session().retries().forbid();
         if (isCalled) {
             given.put(sequence, value);
         }

@@ -18,4 +18,5 @@ public record SessionServices(
         MemberSettings memberSettings,
         LargeObjectHost largeObjects,
         CursorPositions cursors,
+        RetryLog retries,
         Progress progress) {}

@@ -122,6 +122,9 @@ final class CursorCommands {
                         "cannot drop %s portal \"%s\""
                                 .formatted(portal.isPinned ? "pinned" : "active", portal.name));
             }
+            if (portal.isHeld()) {
+                context.attempt.forbid();
+            }
             context.portals.remove(portal.name);
         }
         return RunningStatement.done(CommandTag.of(statement));
@@ -148,6 +151,9 @@ final class CursorCommands {
             throw portal.cannotRun();
         }
         context.dispatcher.startOrResume(portal, false);
+        if (portal.isHeld()) {
+            context.attempt.save(portal, portal.rows()::mark);
+        }
         return new CursorMove(portal.rows(), statement.ismove() ? null : result)
                 .run(statement.direction(), statement.howMany());
     }

@@ -20,7 +20,7 @@ import java.util.SequencedSet;
 final class HeldAdvisoryLocks implements AdvisoryLocks {
     private final SessionContext context;
     private final SessionLocks locks;
-    private final Map<Lock, Integer> ofSession = new HashMap<>();
+    private final Map<Lock, Hold> ofSession = new HashMap<>();
 
     /// The transaction locks, in the order in which they were first taken.
     private final SequencedSet<Lock> ofTransaction = new LinkedHashSet<>();
@@ -33,6 +33,10 @@ final class HeldAdvisoryLocks implements AdvisoryLocks {
             this(new Name(number.number(), number.isPair()), isShared);
         }
     }
+
+    /// @param count how often the session has taken the lock
+    /// @param since the number of the [StatementAttempt] when the session first took the lock
+    private record Hold(int count, long since) {}
 
     HeldAdvisoryLocks(SessionContext context, SessionLocks locks) {
         this.context = context;
@@ -58,7 +62,7 @@ final class HeldAdvisoryLocks implements AdvisoryLocks {
         if (isOfTransaction) {
             ofTransaction.add(lock);
         } else {
-            ofSession.merge(lock, 1, Integer::sum);
+            count(lock, 1);
             hasSessionLocks = true;
         }
         return true;
@@ -74,7 +78,7 @@ final class HeldAdvisoryLocks implements AdvisoryLocks {
             return false;
         }
         locks.checkKept();
-        ofSession.computeIfPresent(lock, (_, count) -> count == 1 ? null : count - 1);
+        count(lock, -1);
         release(List.of(lock));
         return true;
     }
@@ -82,9 +86,30 @@ final class HeldAdvisoryLocks implements AdvisoryLocks {
     @Override
     public void unlockAll() {
         locks.checkKept();
-        var all = List.copyOf(ofSession.keySet());
-        ofSession.clear();
-        release(all);
+        var all = Map.copyOf(ofSession);
+        all.forEach((lock, hold) -> count(lock, -hold.count));
+        release(all.keySet());
+    }
+
+    /// Changes how often the session holds a lock. A retry takes the change back, unless it gives
+    /// up a lock of an earlier statement: another session may get that lock at once.
+    private void count(Lock lock, int change) {
+        var attempt = context.attempt;
+        var before = ofSession.getOrDefault(lock, new Hold(0, attempt.number()));
+        attempt.save(lock, () -> () -> restore(lock, before));
+        if (before.count + change > 0) {
+            ofSession.put(lock, new Hold(before.count + change, before.since));
+            return;
+        }
+        ofSession.remove(lock);
+        if (before.since != attempt.number()) {
+            attempt.forbid();
+        }
+    }
+
+    private void restore(Lock lock, Hold hold) {
+        ofSession.compute(lock, (_, _) -> hold.count == 0 ? null : hold);
+        release(List.of(lock));
     }
 
     /// Releases the candidates that neither the session nor the transaction still holds.

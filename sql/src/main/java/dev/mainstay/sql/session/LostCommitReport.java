@@ -22,6 +22,8 @@ final class LostCommitReport {
         if (lost.isEmpty()) {
             return;
         }
+        // A retry would take the report back.
+        context.attempt.forbid();
         switch (context.settings.get("ha.on_lost_commit")) {
             case "error" -> throw error(SqlState.TRANSACTION_ROLLBACK, lost);
             case "terminate" -> {

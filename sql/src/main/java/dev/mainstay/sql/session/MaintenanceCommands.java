@@ -24,6 +24,7 @@ final class MaintenanceCommands {
     }
 
     RunningStatement discard(DiscardStmt statement) {
+        boolean canRetry = context.attempt.canRetry() && !context.isInside();
         if (statement.target() == DiscardMode.ALL) {
             if (context.block.isOpen() || context.isInImplicitBlock) {
                 throw new SqlException(
@@ -39,6 +40,10 @@ final class MaintenanceCommands {
         }
         if (statement.target() == DiscardMode.ALL || statement.target() == DiscardMode.SEQUENCES) {
             context.env.engine().sequences().discard();
+        }
+        if (canRetry) {
+            // Nothing needs to be undone, since a retry would discard the same things.
+            context.attempt.begin();
         }
         if (statement.target() == DiscardMode.ALL || statement.target() == DiscardMode.TEMP) {
             TemporarySchema.drop(context);

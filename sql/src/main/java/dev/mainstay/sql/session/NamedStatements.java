@@ -76,6 +76,15 @@ final class NamedStatements {
         byName.clear();
     }
 
+    /// Returns an action that restores the statements that exist now.
+    Runnable mark() {
+        var before = Map.copyOf(byName);
+        return () -> {
+            byName.clear();
+            byName.putAll(before);
+        };
+    }
+
     List<Backend.Prepared> all() {
         return byName.entrySet().stream()
                 .filter(entry -> !entry.getKey().isEmpty())

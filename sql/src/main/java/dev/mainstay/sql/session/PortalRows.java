@@ -169,6 +169,16 @@ final class PortalRows {
         return position == 0 && !isAtEnd ? 0 : skipBackward(Long.MAX_VALUE);
     }
 
+    /// Returns an action that moves back to the current position. All rows must be stored.
+    Runnable mark() {
+        long before = position;
+        boolean wasAtEnd = isAtEnd;
+        return () -> {
+            position = before;
+            isAtEnd = wasAtEnd;
+        };
+    }
+
     private RowBuffer checkScrollable() {
         if (!isScrollable || stored == null) {
             throw new SqlException(

@@ -13,7 +13,8 @@ import java.util.List;
 /// a simple Query runs as an unnamed portal.
 ///
 /// A statement that is a whole transaction and fails with 40001 is retried, provided that none of
-/// its output has been flushed. The simple protocol retries a failure of the statement or of its
+/// its output has been flushed, and that [StatementAttempt] can undo what the statement has done
+/// outside the transaction. The simple protocol retries a failure of the statement or of its
 /// commit; the extended protocol retries only a failure of the commit, at Sync.
 final class PortalRunner {
 
@@ -26,6 +27,9 @@ final class PortalRunner {
 
     /// How to retry the only Execute since the last Sync; null if there is nothing to retry.
     private @Nullable Retry retryAtSync;
+
+    /// Where the output of that Execute ends in the client's buffer.
+    private long endOfExecute;
 
     /// The number of Execute messages since the last Sync.
     private int executions;
@@ -44,9 +48,8 @@ final class PortalRunner {
     /// How to retry a transaction.
     ///
     /// @param position where the statement's output begins in the client's buffer
-    /// @param endings [SessionContext#innerTransactionEnds] before the statement ran
     /// @param replay repeats the work that came before the step that failed
-    private record Retry(long position, int endings, Runnable replay) {}
+    private record Retry(long position, Runnable replay) {}
 
     PortalRunner(SessionContext context) {
         this.context = context;
@@ -206,6 +209,7 @@ final class PortalRunner {
         boolean isCurrent = portal.equals(justBound) && boundAt == context.statement();
         justBound = null;
         runBound(portal, max, isCurrent);
+        endOfExecute = isAlone ? client.position() : 0;
         if (Session.isTransactional(statement)) {
             commitImplicit();
         }
@@ -232,12 +236,15 @@ final class PortalRunner {
 
     /// Handles Sync: commits the implicit transaction, if there is one.
     void sync() {
-        runWithRetry(retryAtSync, this::commitImplicit);
+        // A retry would drop the replies to the messages that have followed the Execute.
+        boolean isLast = retryAtSync != null && endOfExecute == client.position();
+        runWithRetry(isLast ? retryAtSync : null, this::commitImplicit);
         forgetAttempt();
     }
 
     /// Forgets the Execute messages since the last Sync.
     void forgetAttempt() {
+        context.attempt.forbid();
         retryAtSync = null;
         executions = 0;
         justBound = null;
@@ -331,24 +338,28 @@ final class PortalRunner {
     }
 
     private Retry retryFromHere(Runnable replay) {
-        return new Retry(client.position(), context.innerTransactionEnds(), replay);
+        context.attempt.begin();
+        return new Retry(client.position(), replay);
     }
 
     /// Runs a step. After a serialization failure, takes the output back, rolls back and repeats
-    /// the step, unless a procedure has ended a transaction in the meantime.
+    /// the step.
     private void runWithRetry(@Nullable Retry retry, Runnable step) {
         for (int attempt = 1; ; attempt++) {
             try {
                 step.run();
+                context.attempt.forbid();
                 return;
             } catch (SqlException e) {
                 if (retry == null
-                        || retry.endings != context.innerTransactionEnds()
+                        || !context.attempt.canRetry()
                         || attempt == ATTEMPTS
                         || e.state() != SqlState.T_R_SERIALIZATION_FAILURE
                         || !client.rewind(retry.position)) {
                     throw e;
                 }
+                context.attempt.undo();
+                context.settings.forgetNewCustomSettings();
                 context.discardAttempt();
                 retry.replay.run();
             }

@@ -34,6 +34,7 @@ final class PreparedCommands {
                         source.text(),
                         new RawStmt(statement.query(), source.raw().from(), source.raw().to()));
         var compiled = compiler.compile(inner, types(statement.argtypes()));
+        context.attempt.save(context.statements, context.statements::mark);
         context.statements.add(statement.name(), compiled, true);
         return RunningStatement.done("PREPARE");
     }
@@ -89,6 +90,7 @@ final class PreparedCommands {
     }
 
     RunningStatement deallocate(DeallocateStmt statement) {
+        context.attempt.save(context.statements, context.statements::mark);
         var name = statement.name();
         if (name == null) {
             context.statements.clear();

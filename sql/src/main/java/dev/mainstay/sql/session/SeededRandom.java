@@ -20,6 +20,11 @@ final class SeededRandom implements RandomGenerator {
         second = expansion.nextLong();
     }
 
+    SeededRandom(SeededRandom other) {
+        first = other.first;
+        second = other.second;
+    }
+
     @Override
     public long nextLong() {
         long result = Long.rotateLeft(first * 5, 7) * 9;

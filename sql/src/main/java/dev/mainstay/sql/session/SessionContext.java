@@ -71,6 +71,7 @@ final class SessionContext {
     final StatementDispatcher dispatcher;
     final CommitWait commitWait = new CommitWait(this);
     final LostCommitReport lostCommits = new LostCommitReport(this);
+    final StatementAttempt attempt = new StatementAttempt();
     final SessionAsOf asOf = new SessionAsOf(this);
 
     /// Whether the current statement shares an implicit transaction with other statements.
@@ -91,7 +92,6 @@ final class SessionContext {
     /// Whether a non-volatile function is running, which must use its caller's snapshot.
     private boolean isViewFixed;
 
-    private int innerTransactionEnds;
     private int functions;
 
     final CallStack calls = new CallStack();
@@ -149,6 +149,7 @@ final class SessionContext {
                         new AlterNode(this),
                         new SessionLargeObjects(this),
                         new SessionCursorPositions(this),
+                        attempt,
                         progress);
         this.engineServices = node.engine().services(env, databaseOid);
         this.interrupts = new InterruptScope(this);
@@ -276,24 +277,13 @@ final class SessionContext {
     /// Executes COMMIT or ROLLBACK inside a procedure or DO block, and starts a new transaction.
     /// The new transaction has no snapshot yet, so its modes are still open.
     void endInside(boolean isCommit) {
-        innerTransactionEnds++;
+        attempt.forbid();
         if (isCommit) {
             commit();
         } else {
             rollback();
         }
         block.start(env.statementMicros());
-    }
-
-    /// Keeps the running statement from being retried, because it has changed a replication slot.
-    void forbidRetry() {
-        innerTransactionEnds++;
-    }
-
-    /// Returns how many transactions were ended inside statements. Such a statement cannot be
-    /// retried.
-    int innerTransactionEnds() {
-        return innerTransactionEnds;
     }
 
     /// Whether a function is running. Unlike a procedure, a function may not end the transaction.

@@ -146,12 +146,21 @@ final class SessionEnv implements Env {
 
     @Override
     public double random() {
+        if (random instanceof SeededRandom) {
+            context.attempt.save(this, this::saveRandom);
+        }
         return random.nextDouble();
     }
 
     @Override
     public void seed(double value) {
+        context.attempt.save(this, this::saveRandom);
         random = new SeededRandom(value);
+    }
+
+    private Runnable saveRandom() {
+        var before = random instanceof SeededRandom seeded ? new SeededRandom(seeded) : random;
+        return () -> random = before;
     }
 
     @Override

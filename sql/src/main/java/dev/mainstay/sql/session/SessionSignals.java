@@ -41,6 +41,7 @@ final class SessionSignals implements BackendSignals {
         for (var row : ask(member, ACTIVITY)) {
             if (row.get("pid") instanceof Integer id && id == processId) {
                 checkAllowed(signal, SessionViews.roleOf(row, context.view()));
+                context.attempt.forbid();
                 context.client.audit(
                         new AuditedChange(signal + " SESSION", Integer.toString(processId)));
                 return !ask(member, signal + " " + processId).isEmpty();

@@ -221,7 +221,7 @@ final class SessionSlots implements ReplicationSlots {
     /// Releases a slot's lock, unless the slot is one of the session's temporary ones.
     private void unlock(String name) {
         // A second run of the statement would not get the changes that the first has consumed.
-        context.forbidRetry();
+        context.attempt.forbid();
         var lock = temporary.contains(name) ? null : locks.remove(name);
         if (lock != null) {
             lock.close();

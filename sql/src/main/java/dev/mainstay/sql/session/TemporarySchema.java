@@ -72,7 +72,6 @@ final class TemporarySchema {
         context.beginStatement(false);
         context.asOf.suspend();
         try {
-            context.transaction().deferred().set(null, false);
             context.env.setQuiet(true);
             context.engine().runOnCommitActions(context.work());
         } catch (RuntimeException | Error e) {

@@ -14,7 +14,7 @@
 ///   [InitialSettings], [SearchPath], [ReadMode], [SessionAsOf], [TemporarySchema],
 ///   [HeldAdvisoryLocks], [StatementNames], [SessionLargeObjects], [SessionCursorPositions].
 /// - Transactions: [TransactionBlock], [Savepoint], [SessionPhases], [CommitWait],
-///   [LostCommitReport].
+///   [LostCommitReport], [StatementAttempt].
 /// - Calling functions: [SessionRoutineHost], [RoutineSessionState], [SuspendedQuery],
 ///   [BodyLocations].
 /// - LISTEN and NOTIFY: [ListenState], [NotificationBroadcast], [NotificationHub],

@@ -58,6 +58,9 @@ public final class SessionSettings {
     /// The values that RESET restores, where they differ from the server's defaults.
     private final Map<String, String> defaults = new HashMap<>();
 
+    /// The custom settings that the current transaction has created.
+    private final List<String> newCustomSettings = new ArrayList<>(0);
+
     private final Map<String, String> reported = new HashMap<>();
     private final List<State> savepoints = new ArrayList<>();
     private State state = EMPTY;
@@ -170,8 +173,10 @@ public final class SessionSettings {
         if (setting == null) {
             SettingRules.checkCustom(name);
             // As in PostgreSQL, a custom setting exists from now on, even after a rollback.
-            var initial = defaults.computeIfAbsent(key, _ -> "");
-            put(key, value == null ? initial : value, isLocal);
+            if (defaults.putIfAbsent(key, "") == null) {
+                newCustomSettings.add(key);
+            }
+            put(key, value == null ? defaults.getOrDefault(key, "") : value, isLocal);
             return;
         }
         checkContext(setting, name);
@@ -293,6 +298,7 @@ public final class SessionSettings {
     /// Notes the start of a transaction, implicit or explicit.
     public void begin() {
         atBegin = state;
+        newCustomSettings.clear();
         savepoints.clear();
         var now = session.systemValues();
         if (!now.equals(systemValuesAtBegin)) {
@@ -309,6 +315,12 @@ public final class SessionSettings {
 
     public void rollback() {
         enter(new State(atBegin.session(), Map.of()));
+    }
+
+    /// Removes the custom settings that the transaction has created, before it is retried.
+    public void forgetNewCustomSettings() {
+        newCustomSettings.forEach(defaults::remove);
+        changed();
     }
 
     /// Records a savepoint at `depth`, counted from 0, and forgets deeper savepoints.

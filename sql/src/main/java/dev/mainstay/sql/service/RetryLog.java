@@ -1,0 +1,18 @@
+package dev.mainstay.sql.service;
+
+import java.util.function.Supplier;
+
+/// Collects what a statement changes outside its transaction, so that an automatic retry starts
+/// from the state that the first attempt found. Code that makes such a change calls [#save] before
+/// the change, or [#forbid] if the change cannot be undone.
+public interface RetryLog {
+
+    /// Saves a part of the session's state, unless this attempt has saved the part already. The
+    /// parts are restored in reverse order.
+    ///
+    /// @param state captures the part, and returns the action that restores it
+    void save(Object part, Supplier<Runnable> state);
+
+    /// Keeps the running statement from being retried.
+    void forbid();
+}

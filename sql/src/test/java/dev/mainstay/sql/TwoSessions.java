@@ -1,0 +1,80 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.service.OneNodeCluster;
+import dev.mainstay.sql.session.BoundArguments;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.PgType;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// A session that speaks both query protocols, and another session of the same database.
+final class TwoSessions implements AutoCloseable {
+
+    private static final BoundArguments NO_ARGUMENTS =
+            new BoundArguments() {
+                @Override
+                public int count() {
+                    return 0;
+                }
+
+                @Override
+                public Object read(int index, PgType type, Formats formats) {
+                    throw new IndexOutOfBoundsException(index);
+                }
+            };
+
+    private final TransactionManager transactions = MemoryReplica.database();
+    private final Sessions sessions =
+            new Sessions(transactions, new CatalogStore(), new SqlEngine(transactions, new OneNodeCluster()), 0, 2);
+    private final TextClient client = new TextClient();
+    private final TextClient otherClient = new TextClient();
+    private final Login login = new Login("postgres", true, "postgres");
+    private final Session session = sessions.open(login, client);
+    private final Session other = sessions.open(login, otherClient);
+
+    String ask(String sql) {
+        return client.ask(session, sql);
+    }
+
+    String askOther(String sql) {
+        return otherClient.ask(other, sql);
+    }
+
+    /// Sends messages, and then Sync.
+    String send(Runnable messages) {
+        return client.ask(session, messages);
+    }
+
+    /// Sends Parse and Bind.
+    void bind(String portal, String sql) {
+        session.parse("", sql, List.of());
+        session.bind(portal, "", NO_ARGUMENTS, new short[0]);
+    }
+
+    void execute(String portal, long max) {
+        session.execute(portal, max);
+    }
+
+    /// Sends Close, and writes its reply as the server does.
+    void closeStatement(String name) {
+        session.closeStatement(name);
+        client.line("closed");
+    }
+
+    @Override
+    public void close() {
+        session.close();
+        other.close();
+        sessions.close();
+    }
+}
