@@ -2,17 +2,6 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.BoundArguments;
-import dev.mainstay.sql.session.Login;
-import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.txn.MemoryReplica;
-import dev.mainstay.sql.txn.TransactionManager;
-import dev.mainstay.sql.type.Formats;
-import dev.mainstay.sql.type.PgType;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +12,8 @@ class BoundPortalsTest {
 
     @BeforeEach
     void fill() {
-        sessions.ask("create table t (id int primary key, v int); insert into t values (1, 0), (2, 0)");
+        sessions.ask(
+                "create table t (id int primary key, v int); insert into t values (1, 0), (2, 0)");
         sessions.ask("begin");
     }
 
@@ -105,12 +95,14 @@ class BoundPortalsTest {
     void cursorOverThePast_staysThere_afterTheSettingIsReset() {
         sessions.ask("commit");
         sessions.ask(
-                "create function total() returns bigint stable set work_mem = '1MB' language plpgsql"
-                        + " as 'begin return (select sum(v) from t); end'");
-        var lsn = sessions.ask("select pg_current_wal_lsn()").lines().findFirst().orElseThrow();
+                "create function total() returns bigint stable set work_mem = '1MB' language"
+                    + " plpgsql as 'begin return (select sum(v) from t); end'");
+        var point = sessions.ask("select clock_timestamp()").lines().findFirst().orElseThrow();
         sessions.ask("update t set v = 1");
-        sessions.ask("begin; set local ha.as_of = '" + lsn + "'");
-        sessions.ask("declare c cursor with hold for select total(), (select v from t where id = g) from generate_series(1, 2) g");
+        sessions.ask("begin; set local ha.as_of = '" + point + "'");
+        sessions.ask(
+                "declare c cursor with hold for select total(), (select v from t where id = g) from"
+                    + " generate_series(1, 2) g");
         assertThat(sessions.ask("set local ha.as_of = ''; select total()")).contains("\n2\n");
         assertThat(sessions.ask("fetch c")).isEqualTo("0|0\nFETCH 1\n");
         assertThat(sessions.ask("update t set v = 2; commit")).isEqualTo("UPDATE 2\nCOMMIT\n");

@@ -1,6 +1,5 @@
 package dev.mainstay.sql;
 
-import dev.mainstay.sql.setting.SettingList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.catalog.CatalogStore;
@@ -8,8 +7,10 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -107,7 +108,8 @@ class FirstStatementTest {
         commit
         rollback
         prepare transaction 'x'
-        commit prepared 'x'"""
+        commit prepared 'x'\
+        """
                 .lines()
                 .forEach(statement -> {
                     assertAnswersAsLater(statement);

@@ -24,7 +24,8 @@ class RetriesTest {
                   return null;
                 end $$;
                 create constraint trigger fail_once after insert on conflicts initially deferred
-                  for each row execute function fail_once()""");
+                  for each row execute function fail_once()\
+                """);
     }
 
     @AfterEach
@@ -35,7 +36,9 @@ class RetriesTest {
     /// Runs PL/pgSQL code that may set the variable `seen`, in a transaction that fails once.
     private String run(String code) {
         return sessions.ask(
-                "do $$ declare seen text; c refcursor := 'c'; begin " + code + "; insert into conflicts values (seen); end $$");
+                "do $$ declare seen text; c refcursor := 'c'; begin "
+                        + code
+                        + "; insert into conflicts values (seen); end $$");
     }
 
     /// Returns the value of `seen` in the second attempt.
@@ -56,7 +59,9 @@ class RetriesTest {
     @Test
     void advisoryLocks_areTakenOnce() {
         value("pg_advisory_lock(1)");
-        retried("perform pg_advisory_lock(1), pg_advisory_lock_shared(2), pg_advisory_lock(3 + last_value + is_called::int) from attempts");
+        retried(
+                "perform pg_advisory_lock(1), pg_advisory_lock_shared(2), pg_advisory_lock(3 +"
+                    + " last_value + is_called::int) from attempts");
 
         assertThat(isFree(4)).as("the lock that only the first attempt took").isTrue();
         value("pg_advisory_unlock(1), pg_advisory_unlock_shared(2)");
@@ -98,7 +103,8 @@ class RetriesTest {
     void currvalAndLastval_areRestored() {
         value("nextval('s')");
 
-        assertThat(retried("seen := currval('s') || ' ' || lastval(); perform nextval('s')")).isEqualTo("1 1");
+        assertThat(retried("seen := currval('s') || ' ' || lastval(); perform nextval('s')"))
+                .isEqualTo("1 1");
     }
 
     @Test
@@ -121,7 +127,9 @@ class RetriesTest {
     @Test
     void preparedStatementsAndCursors_areCreatedOnce() {
         sessions.ask("prepare old as select 1");
-        retried("deallocate old; prepare new as select 2; execute 'declare c cursor with hold for select 3'");
+        retried(
+                "deallocate old; prepare new as select 2; execute 'declare c cursor with hold for"
+                    + " select 3'");
 
         assertThat(value("array_agg(name) from pg_prepared_statements")).isEqualTo("{new}");
         assertThat(sessions.ask("fetch c")).startsWith("3\n");
@@ -134,7 +142,8 @@ class RetriesTest {
                 select concat_ws(' ', current_setting('my.flag', true) is null, current_setting('work_mem'), count(*))
                   into seen from pg_listening_channels();
                 perform set_config('my.flag', 'on', false), set_config('work_mem', '1MB', false);
-                listen news""";
+                listen news\
+                """;
 
         assertThat(retried(code)).isEqualTo("t 4MB 0");
     }

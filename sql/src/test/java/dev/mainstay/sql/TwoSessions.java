@@ -1,7 +1,5 @@
 package dev.mainstay.sql;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.BoundArguments;
@@ -12,10 +10,8 @@ import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
+
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 /// A session that speaks both query protocols, and another session of the same database.
 final class TwoSessions implements AutoCloseable {
@@ -35,7 +31,12 @@ final class TwoSessions implements AutoCloseable {
 
     private final TransactionManager transactions = MemoryReplica.database();
     private final Sessions sessions =
-            new Sessions(transactions, new CatalogStore(), new SqlEngine(transactions, new OneNodeCluster()), 0, 2);
+            new Sessions(
+                    transactions,
+                    new CatalogStore(),
+                    new SqlEngine(transactions, new OneNodeCluster()),
+                    0,
+                    2);
     private final TextClient client = new TextClient();
     private final TextClient otherClient = new TextClient();
     private final Login login = new Login("postgres", true, "postgres");
