@@ -11,6 +11,7 @@ import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.plan.RowRuleReader;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
@@ -22,7 +23,10 @@ import dev.mainstay.sql.type.Oids;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Inserts the rows of COPY FROM into a table, with everything that INSERT does: defaults,
 /// generated columns, domains and constraints.
@@ -114,6 +118,33 @@ final class BulkLoad implements Rows {
                 values(table, columns, work, execution),
                 condition(table, null, work, execution),
                 work.env().session().progress());
+    }
+
+    /// Returns whether a load calls a user's volatile function, which sees the rows loaded so far.
+    static boolean callsVolatileRoutine(
+            Relation table,
+            List<Integer> columns,
+            @Nullable Expression where,
+            StatementContext work) {
+        var expressions =
+                new ArrayList<>(work.env().engine().tableRules().of(table).checks().values());
+        for (var column : table.columns()) {
+            if (!column.isDropped()
+                    && !column.isGenerated()
+                    && !columns.contains(column.number())) {
+                Optional.ofNullable(analyzer(work).defaultOf(table, column))
+                        .ifPresent(expressions::add);
+            }
+        }
+        if (where != null) {
+            expressions.add(analyze(table, where, work));
+        }
+        Predicate<Expr> isVolatile =
+                part -> {
+                    var routine = work.env().catalog().routine(ExprTree.function(part));
+                    return routine != null && routine.volatility() == Volatility.VOLATILE;
+                };
+        return expressions.stream().anyMatch(one -> ExprTree.contains(one, isVolatile));
     }
 
     private static @Nullable Evaluator[] values(

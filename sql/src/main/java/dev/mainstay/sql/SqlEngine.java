@@ -71,12 +71,14 @@ import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.TypeNames;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// The SQL engine of one node: it connects parser, analyzer, planner, executor and DDL. Parse trees
 /// and plans are cached by statement text for all sessions. Thread-safe.
@@ -360,6 +362,18 @@ public final class SqlEngine implements Engine {
             var completed = BulkLoad.completed(table, columns, rows, work, execution);
             return SortedLoad.run(tables, rewrite(work), table, completed, execution);
         }
+    }
+
+    @Override
+    public @Nullable NewStorage newStorage(
+            Relation table,
+            List<Integer> columns,
+            @Nullable Expression where,
+            StatementContext work) {
+        return BulkLoad.callsVolatileRoutine(table, columns, where, work)
+                ? null
+                : LoadedStorage.of(
+                        table, tables, ddl(work), () -> execution(new @Nullable Object[0], work));
     }
 
     @Override

@@ -20,6 +20,9 @@ final class TextClient implements SessionClient {
 
     volatile boolean isTerminated;
 
+    /// What COPY FROM STDIN reads.
+    @Nullable CopySource copyData;
+
     private final StringBuilder text = new StringBuilder();
     private Formats formats = Formats.DEFAULT;
 
@@ -95,7 +98,10 @@ final class TextClient implements SessionClient {
 
     @Override
     public CopySource copyIn(boolean isBinary, int columns) {
-        throw SqlException.unsupported("COPY");
+        if (copyData == null) {
+            throw SqlException.unsupported("COPY");
+        }
+        return copyData;
     }
 
     @Override

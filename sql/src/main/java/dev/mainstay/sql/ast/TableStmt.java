@@ -7,8 +7,10 @@ import dev.mainstay.sql.ast.TableElement.IndexElem;
 import dev.mainstay.sql.ast.TableElement.PartitionBoundSpec;
 import dev.mainstay.sql.ast.TableElement.PartitionSpec;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// Statements that create or change relations: tables, indexes, views and sequences.
 public sealed interface TableStmt extends Statement {
@@ -82,15 +84,12 @@ public sealed interface TableStmt extends Statement {
 
     /// TRUNCATE.
     ///
-    /// @param isEmpty true if the tables are known to have no rows, so that readers need not be
-    ///   locked out
     /// @param skipped the tables that a publisher has truncated together with `relations`, and
     ///   whose initial copies already reflect that. Their foreign keys are no obstacle
     record TruncateStmt(
             List<RangeVar> relations,
             boolean restartSeqs,
             DropBehavior behavior,
-            boolean isEmpty,
             List<RangeVar> skipped)
             implements TableStmt {}
 

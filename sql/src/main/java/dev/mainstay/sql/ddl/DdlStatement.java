@@ -21,6 +21,9 @@ import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.table.TableRewrite;
 import dev.mainstay.sql.txn.Feature;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +31,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// One running DDL statement: the catalog with its changes so far, and the name look-ups, locks and
 /// notices that all kinds of statements use.
@@ -87,7 +89,7 @@ final class DdlStatement {
 
     /// Declares the relation's new storage numbers to the transaction, before anything is written
     /// under them.
-    private void beginStorage(Relation relation) {
+    void beginStorage(Relation relation) {
         var known =
                 editor.current(relation) instanceof Relation before
                         ? storages(before)

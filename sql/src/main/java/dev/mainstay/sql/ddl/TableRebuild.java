@@ -3,6 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.query.Expr;
+
 import java.util.Map;
 
 /// Rewrites a table under new storage numbers, because the encoding or the order of its rows
@@ -37,7 +38,11 @@ final class TableRebuild {
     ///
     /// @param statement see [StorageChange]
     void truncate(Relation before, StorageChange.Cause cause, int statement) {
-        var after = renumbered(new RelationDraft(before));
+        replace(before, renumbered(new RelationDraft(before)), cause, statement);
+    }
+
+    /// Like [#truncate], with a descriptor from [#renumbered].
+    void replace(Relation before, Relation after, StorageChange.Cause cause, int statement) {
         ddl.put(after);
         record(before, after, cause, statement);
         discard(before);
@@ -48,13 +53,13 @@ final class TableRebuild {
                 ddl.context.transaction(), ddl.view(), before, after, cause, statement);
     }
 
-    private Relation renumbered(RelationDraft draft) {
+    Relation renumbered(RelationDraft draft) {
         draft.storage = ddl.newOid();
         draft.indexes.replaceAll(index -> IndexDraft.renumbered(index, ddl));
         return draft.build();
     }
 
-    private void discard(Relation before) {
+    void discard(Relation before) {
         ddl.discard(before, before.storage());
         for (var index : before.indexes()) {
             if (!index.holdsRows()) {

@@ -10,6 +10,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +48,7 @@ final class Truncate {
             }
             tables.put(table.oid(), table);
             children.remove(table.oid());
-            if (name.inh() && !statement.isEmpty()) {
+            if (name.inh()) {
                 InheritanceTree.withDescendants(ddl.view(), table).stream()
                         .filter(child -> tables.putIfAbsent(child.oid(), child) == null)
                         .forEach(child -> children.add(child.oid()));
@@ -55,26 +56,22 @@ final class Truncate {
         }
         if (statement.behavior() == DropBehavior.CASCADE) {
             addReferencing();
-        } else if (!statement.isEmpty()) {
+        } else {
             checkReferences(statement);
         }
         for (var table : tables.values()) {
             if (!children.contains(table.oid())) {
                 AccessControl.checkAny(ddl.view(), ddl.owner(), table, "D");
             }
-            ddl.lock(
-                    table,
-                    statement.isEmpty() ? TableLockMode.EXCLUSIVE : TableLockMode.ACCESS_EXCLUSIVE);
+            ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
             ddl.checkUnused(table, "TRUNCATE");
         }
         tables.values().forEach(table -> fire(table, true));
         var cause =
-                statement.isEmpty()
-                        ? StorageChange.Cause.EMPTY
-                        : new StorageChange.Cause(
-                                StorageChange.Kind.TRUNCATE,
-                                statement.behavior() == DropBehavior.CASCADE,
-                                statement.restartSeqs());
+                new StorageChange.Cause(
+                        StorageChange.Kind.TRUNCATE,
+                        statement.behavior() == DropBehavior.CASCADE,
+                        statement.restartSeqs());
         // Rewrites use their storage numbers, which are positive.
         int number = -ddl.context.transaction().currentCommand();
         for (var table : tables.values()) {

@@ -12,7 +12,7 @@
 /// - Mutable descriptors: [RelationDraft], [ColumnDraft], [IndexDraft], [ConstraintDraft],
 ///   [RoutineDraft].
 /// - Tables: [CreateTable], [ColumnDdl], [ColumnTypes], [LikeClause], [Truncate], [TableRebuild],
-///   [TemporaryObjects], [OnCommitActions].
+///   [StorageSwap], [TemporaryObjects], [OnCommitActions].
 /// - ALTER TABLE: [AlterTable], [AlterTableState], [AlterTablePasses], [AddColumn],
 ///   [AlterColumnType], [TypeWidening], [ColumnActions], [InapplicableActions], [TableFlagDdl],
 ///   [RowTypeUsers].

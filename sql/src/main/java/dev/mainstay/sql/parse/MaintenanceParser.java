@@ -20,6 +20,7 @@ import dev.mainstay.sql.ast.SessionStmt.WaitStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableStmt.RefreshMatViewStmt;
 import dev.mainstay.sql.ast.TableStmt.TruncateStmt;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -198,7 +199,7 @@ final class MaintenanceParser {
         if (isRestart || t.accept(CONTINUE)) {
             t.expect(IDENTITY);
         }
-        return new TruncateStmt(tables, isRestart, NameParser.behavior(t), false, List.of());
+        return new TruncateStmt(tables, isRestart, NameParser.behavior(t), List.of());
     }
 
     static RefreshMatViewStmt refresh(Tokens t) {

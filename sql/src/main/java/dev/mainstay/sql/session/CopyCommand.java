@@ -31,7 +31,7 @@ import java.util.List;
 /// Executes COPY FROM STDIN and COPY TO STDOUT.
 final class CopyCommand {
 
-    /// A load of more bytes than this tries [FreshTable].
+    /// A load of more bytes than this tries [EmptyTableLoad].
     private static final int MUCH = Thresholds.of(4 << 20, 16);
 
     private final SessionContext context;
@@ -186,32 +186,28 @@ final class CopyCommand {
                                 options.isBinary()));
         var reader =
                 new CopyReader(table.name(), options, described, source, context.env.formats());
+        var where = statement.whereClause();
+        var bulk = new EmptyTableLoad(context);
+        Engine.NewStorage storage;
+        long rows;
         try {
-            var name = statement.relation();
-            var target =
-                    name != null && table.kind() != RelationKind.VIEW && source.isLongerThan(MUCH)
-                            ? new FreshTable(context).of(name, table, select(name, table, columns))
-                            : table;
-            if (target.storage() != table.storage() && isInitialCopyWithoutTriggers(target)) {
-                return RunningStatement.done(
-                        "COPY "
-                                + context.engine()
-                                        .loadSorted(target, numbers, reader, context.work()));
-            }
-            long rows =
-                    context.engine()
-                            .load(target, numbers, reader, statement.whereClause(), context.work());
-            return RunningStatement.done("COPY " + rows);
+            storage =
+                    bulk.isPossible(table) && source.isLongerThan(MUCH)
+                            ? bulk.begin(table, numbers, where)
+                            : null;
+            var target = storage == null ? table : storage.table();
+            // A client's COPY is not sorted, because it must name the line of a duplicate key.
+            rows =
+                    storage != null && context.client instanceof SubscriptionClient
+                            ? context.engine().loadSorted(target, numbers, reader, context.work())
+                            : context.engine().load(target, numbers, reader, where, context.work());
         } catch (SqlException e) {
             throw reader.explain(e);
         }
-    }
-
-    /// Whether this is a subscription's copy that nothing observes row by row. A client's COPY must
-    /// name the line of a duplicate key.
-    private boolean isInitialCopyWithoutTriggers(Relation table) {
-        return context.client instanceof SubscriptionClient
-                && table.triggers().stream().noneMatch(trigger -> trigger.isEnabled(true));
+        if (storage != null) {
+            bulk.finish(storage);
+        }
+        return RunningStatement.done("COPY " + rows);
     }
 
     /// Describes how to parse a column. A domain is parsed as its base type.

@@ -20,11 +20,13 @@ import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// The seam between a session and the parser, analyzer, planner, executor and DDL. `SqlEngine`
 /// implements it in the package above, so that this package need not depend on those stages.
@@ -107,9 +109,33 @@ public interface Engine {
             @Nullable Expression where,
             StatementContext work);
 
-    /// Like [#load], but faster, for a table that this statement has given new storage. No trigger
-    /// fires, and no foreign key is checked.
+    /// Like [#load], but faster, for a [NewStorage]. No trigger fires, and no foreign key is
+    /// checked.
     long loadSorted(Relation table, List<Integer> columns, Rows rows, StatementContext work);
+
+    /// Prepares a [#load] of an empty table into storage that nobody else sees. Returns null if the
+    /// table has rows, has such storage already, or if the load calls a function that might miss
+    /// the rows loaded so far.
+    @Nullable NewStorage newStorage(
+            Relation table,
+            List<Integer> columns,
+            @Nullable Expression where,
+            StatementContext work);
+
+    /// The storage that a COPY fills in place of an empty table's own; see [EmptyTableLoad].
+    interface NewStorage {
+        /// Returns the descriptor to load.
+        Relation table();
+
+        /// Makes this storage the table's, and locks out other writers until the transaction ends.
+        /// Returns false, without waiting, if another transaction uses or has changed the table.
+        ///
+        /// @param beginStatement takes a new snapshot
+        boolean tryInstall(Runnable beginStatement);
+
+        /// Inserts the loaded rows into the table's own storage, and gives this one up.
+        void insertRows();
+    }
 
     /// Begins to apply a subscription's changes to a locked table. The caller closes the result.
     TableApplier applier(Relation table, RemoteRelation remote, StatementContext work);

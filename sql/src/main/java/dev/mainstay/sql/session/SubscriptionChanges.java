@@ -11,12 +11,14 @@ import dev.mainstay.sql.kind.Persistence;
 import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.SubscriptionStore;
 import dev.mainstay.sql.subscription.TableApplier;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Leads each of the publisher's changes to its local table, for a [SubscriptionSession]. A table
 /// is locked at its first change in a local transaction, and keeps its [TableApplier] until the
@@ -81,7 +83,7 @@ final class SubscriptionChanges {
             // As in PostgreSQL, CASCADE is not passed on: it would empty tables of our own.
             var truncate =
                     new TableStmt.TruncateStmt(
-                            names, restartsIdentity, DropBehavior.RESTRICT, false, skipped);
+                            names, restartsIdentity, DropBehavior.RESTRICT, skipped);
             context.engine()
                     .executeDdl(
                             new StatementSource("", new RawStmt(truncate, 0, 0)), context.work());

@@ -9,7 +9,8 @@
 ///   [CompiledStatement], [NamedStatements], [Portal], [Portals], [PortalRunner], [OpenQuery],
 ///   [PortalRows], [CursorMove], [StoredRows], [StatementDispatcher], [RunningStatement],
 ///   [CommandTag], [FunctionCallMessage].
-/// - Utility statements: the classes named `…Command` and `…Commands`, [FreshTable], [AlterNode].
+/// - Utility statements: the classes named `…Command` and `…Commands`, [EmptyTableLoad],
+///   [AlterNode].
 /// - Session state: [SessionContext], [SessionState], [SessionEnv], [SeededRandom], [SessionRole],
 ///   [InitialSettings], [SearchPath], [ReadMode], [SessionAsOf], [TemporarySchema],
 ///   [HeldAdvisoryLocks], [StatementNames], [SessionLargeObjects], [SessionCursorPositions].

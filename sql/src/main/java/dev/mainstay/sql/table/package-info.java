@@ -18,7 +18,7 @@
 ///   [DeferrableKeys], [ConstraintViolations], [ReplicaIdentityChecks], [CurrentTables].
 /// - The index for the children of a key: [ForeignKeyIndex].
 /// - Triggers: [TableTriggers], [TransitionRows], [EventQueue], [TriggerColumns].
-/// - For subscriptions: [ReplicaWriter], [RowSearch], [SortedLoad].
+/// - For subscriptions: [ReplicaWriter], [RowSearch], [SortedLoad]. For large loads: [StorageRows].
 /// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader], [IndexBuild], [KeySorter].
 /// - For concurrent index builds: [InvalidIndex], [IndexValidation].
 /// - For ANALYZE: [RowSampler], [ExpressionSampler], [ModifiedRowCounts].

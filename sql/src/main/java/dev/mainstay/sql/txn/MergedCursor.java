@@ -4,9 +4,11 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.spill.SpillCursor;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteCursor;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.function.LongPredicate;
-import org.jspecify.annotations.Nullable;
 
 /// Merges stored rows with a transaction's own writes. The own writes are looked up again at each
 /// step, because the transaction may write while it reads.
@@ -18,6 +20,7 @@ final class MergedCursor implements KeyCursor {
     private final SpillCursor own;
     private final LongPredicate isVisible;
     private final boolean isDescending;
+    private final boolean isPrivate;
     private Runnable onClose = () -> {};
 
     private byte @Nullable [] storedKey;
@@ -27,13 +30,16 @@ final class MergedCursor implements KeyCursor {
     private int offset;
 
     /// @param command own writes of this command and of later ones are invisible
+    /// @param isPrivate whether the stored rows are own writes too, which were sent ahead
     MergedCursor(
             ByteCursor stored,
             WriteBuffer buffer,
             int command,
             byte[] from,
             byte @Nullable [] to,
-            boolean isDescending) {
+            boolean isDescending,
+            boolean isPrivate) {
+        this.isPrivate = isPrivate;
         this.stored = stored;
         own = buffer.cursor(from, to, isDescending);
         isVisible = WriteBuffer.writtenBefore(command);
@@ -122,7 +128,7 @@ final class MergedCursor implements KeyCursor {
 
     @Override
     public long revision() {
-        return offset == 0 ? 0 : VersionRecords.modRevision(value);
+        return offset == 0 || isPrivate ? 0 : VersionRecords.modRevision(value);
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
+
 import org.jspecify.annotations.Nullable;
 
 /// The committed rows as of a past revision, read from the history in one view of this node's
@@ -100,7 +101,7 @@ public final class PastState implements AutoCloseable {
             return new CommittedCursor(view.records(from, to, isDescending));
         }
         var stored = history.records(range, revision, isDescending, Interrupts::check);
-        return new MergedCursor(stored, new WriteBuffer(0), 0, from, to, isDescending);
+        return new MergedCursor(stored, new WriteBuffer(0), 0, from, to, isDescending, false);
     }
 
     @Override

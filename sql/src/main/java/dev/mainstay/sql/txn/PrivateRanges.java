@@ -4,6 +4,9 @@ import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -13,11 +16,13 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Key ranges that only one transaction can see until it commits, such as a table that it has
 /// created. Rows of a large load into these ranges are *sent ahead*: stored by commands of their
 /// own before the commit, so that a load of any size needs little memory. Not thread-safe.
+///
+/// Such rows have revisions above the transaction's snapshot. Its reads report revision 0 for them,
+/// as for all own writes, so that no caller takes them for a concurrent transaction's.
 ///
 /// A marker in the store says that a range is being loaded (see [DeadRanges]). The commit deletes
 /// the marker, and fails if it is already gone: the leader deletes the markers and rows of
@@ -85,8 +90,12 @@ final class PrivateRanges {
         return loadId;
     }
 
-    /// Adds a range, which must be empty in the store and overlap no other.
+    /// Adds a range, which must be empty in the store and overlap no other. Does nothing if the
+    /// range was added before.
     void add(byte[] from, byte[] to) {
+        if (byStart.containsKey(from)) {
+            return;
+        }
         var range = new PrivateRange(from, to, ranges.size(), host);
         ranges.add(range);
         byStart.put(from, range);
@@ -215,7 +224,7 @@ final class PrivateRanges {
             var byRange = new LinkedHashMap<PrivateRange, List<Write>>();
             for (var write : buffer.firstWritesOnHeap(command)) {
                 var range = find(write.key().bytes());
-                if (range != null && range.number >= kept) {
+                if (range != null && range.number >= kept && !isNeededInBuffer(write)) {
                     byRange.computeIfAbsent(range, _ -> new ArrayList<>()).add(write);
                 }
             }
@@ -226,6 +235,14 @@ final class PrivateRanges {
         if (buffer.heapBytes() > before / 2) {
             buffer.spill();
         }
+    }
+
+    /// Returns whether the store could not tell what the buffer knows about a write: that a key was
+    /// deleted, for [RowMoves], or that a function or trigger has replaced a row.
+    private boolean isNeededInBuffer(Write write) {
+        var key = write.key().bytes();
+        return write instanceof Write.Delete
+                || (buffer.newestDepth(key) > 0 && store.record(key) != null);
     }
 
     /// Stores the buffered rows of the ranges that have many, before the commit.

@@ -1,8 +1,10 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.statemachine.mvcc.VersionRecords;
-import java.util.Arrays;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
 
 /// The stored value of a row or an index entry.
 ///
@@ -15,6 +17,11 @@ public record StoredRow(byte[] value, int offset, long revision) {
         return other != null
                 && Arrays.equals(
                         value, offset, value.length, other.value, other.offset, other.value.length);
+    }
+
+    /// Returns a row that the transaction has sent ahead, which counts as its own write.
+    static @Nullable StoredRow own(byte @Nullable [] record) {
+        return record == null ? null : new StoredRow(record, VersionRecords.SQL_HEADER, 0);
     }
 
     static @Nullable StoredRow of(byte @Nullable [] record) {

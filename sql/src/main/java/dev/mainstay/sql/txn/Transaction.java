@@ -176,7 +176,7 @@ public final class Transaction {
         }
         var ahead = privateRanges.view(key, now.command());
         if (ahead != null) {
-            return StoredRow.of(ahead.record(key));
+            return StoredRow.own(ahead.record(key));
         }
         var record = now.view().record(key);
         if (isolation == Isolation.SERIALIZABLE && !isReadOnly) {
@@ -194,7 +194,7 @@ public final class Transaction {
     /// Like an ascending [#scan], but ignores own writes and adds nothing to the read set.
     public KeyCursor scanCommitted(byte[] from, byte[] to) {
         var stored = snapshots.current().view().records(from, to, false);
-        return new MergedCursor(stored, new WriteBuffer(0), 0, from, to, false);
+        return new MergedCursor(stored, new WriteBuffer(0), 0, from, to, false, false);
     }
 
     /// Returns this transaction's latest write of a key, or else its newest committed version,
@@ -212,7 +212,8 @@ public final class Transaction {
         if (own != null) {
             return own.value() == null ? null : new StoredRow(own.value(), 0, 0);
         }
-        return StoredRow.of(rows == null ? store.record(key) : rows.record(key));
+        var record = rows == null ? store.record(key) : rows.record(key);
+        return isPrivate(key) ? StoredRow.own(record) : StoredRow.of(record);
     }
 
     /// Scans the rows with `from <= key < to`. Under SERIALIZABLE the range joins the read set.
@@ -246,7 +247,7 @@ public final class Transaction {
     private MergedCursor merged(
             ReadView view, int command, byte[] from, byte @Nullable [] to, boolean isDescending) {
         var stored = view.records(from, to, isDescending);
-        return new MergedCursor(stored, buffer, command, from, to, isDescending);
+        return new MergedCursor(stored, buffer, command, from, to, isDescending, isPrivate(from));
     }
 
     public void put(byte[] key, byte[] value) {
@@ -401,11 +402,11 @@ public final class Transaction {
                 : privateRanges.hasJustSent(key, snapshots.current().command());
     }
 
-    /// Whether a trigger or function wrote this key before its calling statement did. False for
-    /// rows that were already sent ahead.
+    /// Whether a trigger or function wrote this key before its calling statement did.
     public boolean wasWrittenByNestedCode(byte[] key) {
         return privateRanges.prepareRead(key)
-                && buffer.firstDepthSince(key, snapshots.current().command()) > snapshots.depth();
+                && buffer.firstDepthSince(key, currentCommand()) > snapshots.depth()
+                && !privateRanges.hasJustSent(key, currentCommand());
     }
 
     public ReadSet readSet() {

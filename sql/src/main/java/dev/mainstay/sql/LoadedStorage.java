@@ -1,0 +1,65 @@
+package dev.mainstay.sql;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.ddl.DdlContext;
+import dev.mainstay.sql.ddl.StorageSwap;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.session.Engine;
+import dev.mainstay.sql.table.StorageRows;
+import dev.mainstay.sql.table.StoredTables;
+import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Supplier;
+
+/// The new storage that a large COPY fills in place of an empty table's own. Belongs to the
+/// session's thread.
+///
+/// @param original the table's descriptor, which the COPY has locked for writing
+/// @param table the same descriptor with the new storage
+record LoadedStorage(
+        Relation original,
+        Relation table,
+        StoredTables tables,
+        DdlContext ddl,
+        Supplier<Execution> executions)
+        implements Engine.NewStorage {
+
+    /// Returns null if the table has rows, or if its storage is new in this transaction anyway.
+    static @Nullable LoadedStorage of(
+            Relation table, StoredTables tables, DdlContext ddl, Supplier<Execution> executions) {
+        var transaction = ddl.transaction();
+        return StorageRows.isPrivate(table, transaction) || !StorageRows.isEmpty(table, transaction)
+                ? null
+                : new LoadedStorage(
+                        table, StorageSwap.prepare(table, ddl), tables, ddl, executions);
+    }
+
+    @Override
+    public boolean tryInstall(Runnable beginStatement) {
+        var transaction = ddl.transaction();
+        int mark = transaction.mark();
+        boolean isInstalled = false;
+        if (transaction.tables().lock(original.oid(), TableLockMode.EXCLUSIVE, LockWait.NEVER)) {
+            beginStatement.run();
+            isInstalled =
+                    StorageRows.isEmpty(original, transaction)
+                            && StorageSwap.install(original, table, ddl);
+        }
+        if (!isInstalled) {
+            transaction.rollbackTo(mark);
+        }
+        transaction.release(mark);
+        return isInstalled;
+    }
+
+    @Override
+    public void insertRows() {
+        try (var execution = executions.get()) {
+            StorageRows.insertAll(tables, table, original, execution);
+        }
+        StorageSwap.discard(table, ddl);
+    }
+}
