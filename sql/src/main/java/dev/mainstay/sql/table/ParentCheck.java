@@ -240,7 +240,7 @@ final class ParentCheck {
         }
         if (transaction.getNewest(entry) == null) {
             // An open insert of the parent is not waited for. This brings a follower up to date.
-            transaction.awaitLock(entry, RowLockMode.EXISTENCE);
+            transaction.writerLocks().awaitLock(entry, RowLockMode.EXISTENCE);
             if (transaction.getNewest(entry) == null) {
                 return false;
             }

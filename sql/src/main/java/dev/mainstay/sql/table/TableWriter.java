@@ -305,7 +305,7 @@ final class TableWriter {
         while (true) {
             var owner = rowWithKey(keys, key);
             if (owner == null) {
-                if (transaction.writerLocks().lockIfAbsent(key, layout.table().oid())) {
+                if (transaction.writerLocks().lockIfAbsent(key)) {
                     return null;
                 }
                 continue;

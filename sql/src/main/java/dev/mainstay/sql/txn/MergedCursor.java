@@ -8,6 +8,7 @@ import dev.mainstay.statemachine.storage.ByteCursor;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /// Merges stored rows with a transaction's own writes. The own writes are looked up again at each
@@ -22,6 +23,7 @@ final class MergedCursor implements KeyCursor {
     private final boolean isDescending;
     private final boolean isPrivate;
     private Runnable onClose = () -> {};
+    private Consumer<byte[]> onHiding = _ -> {};
 
     private byte @Nullable [] storedKey;
 
@@ -53,6 +55,12 @@ final class MergedCursor implements KeyCursor {
         return this;
     }
 
+    /// Sets an action for each key whose own write hides a stored row.
+    MergedCursor onHiding(Consumer<byte[]> action) {
+        onHiding = action;
+        return this;
+    }
+
     private void step() {
         storedKey = stored.next() ? stored.key() : null;
     }
@@ -79,6 +87,7 @@ final class MergedCursor implements KeyCursor {
                 continue;
             }
             if (order == 0) {
+                onHiding.accept(ownKey);
                 step();
             }
             if (seen.value() != null) {

@@ -40,9 +40,6 @@ public final class TablesInUse {
 
     private final Map<Integer, AtomicLong> inserted = new HashMap<>();
 
-    /// The oids of the tables of [#markKeyReused].
-    private final Set<Integer> withReusedKeys = new HashSet<>();
-
     TablesInUse(Transaction transaction, ReplicatedStore store, ReadSet readSet) {
         this.transaction = transaction;
         this.store = store;
@@ -144,9 +141,6 @@ public final class TablesInUse {
     /// Prepares the scan of a table. Under SERIALIZABLE the table's descriptor joins the read set,
     /// since DDL may move the rows to keys outside the ranges that were read.
     public void beginScan(int relation) {
-        if (!withReusedKeys.isEmpty() && withReusedKeys.contains(relation)) {
-            throw WriterLocks.keyWasFreed();
-        }
         if (locks.modes(request(relation, 0).key()) == 0) {
             var _ = lockForReading(relation);
         }
@@ -259,12 +253,5 @@ public final class TablesInUse {
 
     public boolean isBeingWritten(int relation) {
         return running.values().stream().anyMatch(tables -> tables.contains(relation));
-    }
-
-    /// Makes later scans of a table fail with 40001, because the transaction has taken a unique key
-    /// that was freed after its snapshot. A scan would have to return two rows with that key, and
-    /// the new row hides the old one.
-    void markKeyReused(int table) {
-        withReusedKeys.add(table);
     }
 }

@@ -52,6 +52,7 @@ public final class Transaction {
     private final DeferredChecks deferred = new DeferredChecks();
     private final TransactionSnapshots snapshots = new TransactionSnapshots();
     final PendingLocks pendingLocks;
+    final ReusedKeys reusedKeys;
 
     private int command;
 
@@ -86,6 +87,7 @@ public final class Transaction {
         tables = new TablesInUse(this, store, readSet);
         pendingLocks = new PendingLocks(this, store, this::isOwn);
         moves = new RowMoves(this, store, privateRanges, collectionLimit());
+        reusedKeys = new ReusedKeys(store);
         savepoints = new Savepoints(this, privateRanges);
     }
 
@@ -172,6 +174,7 @@ public final class Transaction {
         var now = snapshots.current();
         var visible = buffer.seenBy(key, now.command());
         if (visible != null) {
+            reusedKeys.checkOwnWrite(key, now.view());
             return visible.value() == null ? null : new StoredRow(visible.value(), 0, 0);
         }
         var ahead = privateRanges.view(key, now.command());
@@ -226,7 +229,8 @@ public final class Transaction {
         if (isolation == Isolation.SERIALIZABLE && !isReadOnly) {
             readSet.addScanned(range(from, to), now.view().position());
         }
-        return merged(now.view(), now.command(), from, to, isDescending);
+        return merged(now.view(), now.command(), from, to, isDescending)
+                .onHiding(key -> reusedKeys.checkOwnWrite(key, now.view()));
     }
 
     /// Like [#scan], but over the newest committed state and all own writes.
@@ -313,7 +317,7 @@ public final class Transaction {
     }
 
     /// Catalog keys are exempt, because DDL compares catalog objects itself.
-    private void checkUnchanged(byte[] key, RowLockMode strength) {
+    void checkUnchanged(byte[] key, RowLockMode strength) {
         if (isolation != Isolation.READ_COMMITTED
                 && key[0] != Keyspace.CATALOG
                 && !hasWritten(key)) {
@@ -335,11 +339,6 @@ public final class Transaction {
     /// statement.
     public void awaitPipelinedLocks() {
         pendingLocks.settle();
-    }
-
-    /// Waits until a lock could be granted, but does not keep it.
-    public void awaitLock(byte[] key, RowLockMode strength) {
-        locks.passThrough(Key.wrap(key), () -> lock(key, strength, LockWait.BLOCK));
     }
 
     public WriterLocks writerLocks() {

@@ -1,16 +1,17 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.statemachine.mvcc.Key;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// The locks that a statement takes in order to write, and gives up again if it does not write.
 /// PostgreSQL keeps no lock in these cases, so keeping one would make others wait. One thread.
@@ -41,9 +42,7 @@ public final class WriterLocks {
 
     /// Locks a unique key in order to insert it. Returns false, without the lock, if another
     /// transaction has stored the key meanwhile.
-    ///
-    /// @param table the oid of the key's table
-    public boolean lockIfAbsent(byte[] key, int table) {
+    public boolean lockIfAbsent(byte[] key) {
         if (isOwn.test(key)) {
             return transaction.lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
         }
@@ -57,19 +56,11 @@ public final class WriterLocks {
         }
         if (hasFixedSnapshot() && transaction.getCommitted(key) != null) {
             if (readSet.covers(key)) {
-                throw keyWasFreed();
+                throw ReusedKeys.keyWasFreed();
             }
-            transaction.tables().markKeyReused(table);
+            transaction.reusedKeys.markLocked();
         }
         return true;
-    }
-
-    static SqlException keyWasFreed() {
-        return new SqlException(
-                        SqlState.T_R_SERIALIZATION_FAILURE,
-                        "could not serialize access because the key was freed by a concurrent"
-                                + " transaction")
-                .withHint("The transaction might succeed if retried.");
     }
 
     /// Locks an index entry, however often the entry has changed since the snapshot. Returns false
@@ -135,8 +126,17 @@ public final class WriterLocks {
         return transaction.pendingLocks.addIfLarge(row, strength, check);
     }
 
+    /// Waits until a lock could be granted, but does not keep it. Fails with 40001 as
+    /// [Transaction#lock] does, even if the transaction has locked the key in order to insert it.
+    public void awaitLock(byte[] key, RowLockMode strength) {
+        if (!isOwn.test(key)) {
+            transaction.checkUnchanged(key, strength);
+            locks.passThrough(Key.wrap(key), () -> transaction.lock(key, strength, LockWait.BLOCK));
+        }
+    }
+
     /// Waits for a transaction that writes the row which has a wanted unique key. Unlike
-    /// [Transaction#awaitLock], this does not fail if the row is gone by then.
+    /// [#awaitLock], this does not fail if the row is gone by then.
     public void awaitOwnerOfKey(byte[] row, RowLockMode strength) {
         if (!isOwn.test(row)) {
             transaction.checkCancelled();
