@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.AlterTableCmd;
@@ -84,7 +85,11 @@ final class AlterColumnType {
             changed.missing = column.missing();
             table.draft.columns.set(column.number() - 1, changed.build());
         }
-        new ForeignKeyDdl(ddl, table.naming).checkTypes(table.draft.build());
+        var keys = new ForeignKeyDdl(ddl, table.naming);
+        var draft = table.draft.build();
+        // As in PostgreSQL. A weaker lock would deadlock when the other column is altered next.
+        keys.lockKeysOver(draft, List.of(column.number()), TableLockMode.ACCESS_EXCLUSIVE);
+        keys.checkTypes(draft);
         if (table.draft.storage != 0 || table.draft.partitionKey != null) {
             AlterTableState.withoutErrorPosition(() -> rebuildTexts(column.number()));
         }

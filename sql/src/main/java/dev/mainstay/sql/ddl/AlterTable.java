@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.ast.TableStmt.AlterTableStmt;
@@ -31,21 +32,30 @@ final class AlterTable {
             RelationKinds.check(found, statement.objtype());
         }
         var relation = found.relation();
-        ddl.lock(relation, lock(statement));
+        var partitions = new PartitionDdl(ddl);
+        if (found.index() != null
+                && statement.cmds().getFirst() instanceof AlterTableCmd.AttachPartition) {
+            partitions.lockAbove(relation, found.index().oid());
+        }
+        // The options of a view change what its queries mean.
+        int mode =
+                relation.kind() == RelationKind.VIEW
+                        ? TableLockMode.ACCESS_EXCLUSIVE
+                        : lock(statement);
+        ddl.lock(relation, mode);
         if (found.index() != null) {
             new AlterIndex(ddl).run(found, statement.cmds());
             return;
         }
         ddl.checkUnused(relation, "ALTER TABLE");
         statement.cmds().forEach(action -> checkKind(relation, action));
-        var partitions = new PartitionDdl(ddl);
         switch (statement.cmds().getFirst()) {
             case AlterTableCmd.AttachPartition attach -> partitions.attach(relation, attach);
             case AlterTableCmd.DetachPartition detach ->
                     new ConcurrentDetach(ddl).begin(relation, detach);
             default ->
                     new RecursiveAlter(ddl, relation, statement.cmds())
-                            .run(!name.inh(), lock(statement));
+                            .run(!name.inh(), mode);
         }
     }
 

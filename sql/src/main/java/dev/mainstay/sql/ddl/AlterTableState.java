@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.DropBehavior;
@@ -259,6 +260,10 @@ final class AlterTableState {
                                     .formatted(name, draft.name));
                 }
                 if (!constraint.isValidated()) {
+                    var key = constraint.foreign();
+                    if (key != null) {
+                        ddl.locks.lockShared(ddl.current(key.table()), TableLockMode.ROW_SHARE);
+                    }
                     var changed = new ConstraintDraft(constraint);
                     changed.isValidated = true;
                     var valid = changed.build();
@@ -333,7 +338,7 @@ final class AlterTableState {
                                                         .collation())
                         .map(Column::number)
                         .toList();
-        var keys = new ForeignKeyDdl(ddl, naming).lockKeysOver(draft.build(), changed);
+        var keys = new ForeignKeyDdl(ddl, naming).lockKeysOver(draft.build(), changed, TableLockMode.SHARE_ROW_EXCLUSIVE);
         Relation after;
         if (needsRewrite && before.storage() != 0) {
             constants.forEach(values::putIfAbsent);

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.ObjectStmt.CommentStmt;
@@ -133,6 +134,9 @@ final class CommentDdl {
         int oid = index == null ? found.relation().oid() : index.oid();
         ddl.permissions().checkOwner(found);
         ddl.checkChangeable(oid, found.name());
+        if (index == null) {
+            ddl.locks.lockShared(found.relation(), TableLockMode.SHARE_UPDATE_EXCLUSIVE);
+        }
         return oid;
     }
 
@@ -141,6 +145,7 @@ final class CommentDdl {
         ddl.permissions().checkOwner(found, "relation");
         var relation = found.relation();
         ddl.checkChangeable(relation.oid(), relation.name());
+        ddl.locks.lockShared(relation, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
         var column = relation.column(names.getLast());
         if (column == null) {
             throw DdlErrors.noColumn(names.getLast(), relation.name());

@@ -119,7 +119,7 @@ public final class ConcurrentDetach {
             }
         }
         ddl.lock(partition, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
-        new ReferencedPartitions(ddl).release(partition, false);
+        new ReferencedPartitions(ddl).checkUnreferenced(partition, TableLockMode.SHARE);
         var draft = new RelationDraft(partition);
         draft.isDetaching = true;
         ddl.put(draft.build());

@@ -230,7 +230,7 @@ final class DomainDdl {
             throw domain == null ? DdlErrors.noType(name) : DdlErrors.wrongKind(name, "a domain");
         }
         ddl.permissions().checkOwner(domain);
-        ddl.locks.lockExclusively(domain);
+        ddl.locks.lockForChange(domain);
         var checks = new ArrayList<>(domain.checks());
         switch (statement.subtype()) {
             case SET_DEFAULT -> {

@@ -49,6 +49,8 @@ final class DomainValidation {
     }
 
     private void validate(UnaryOperator<Expr> condition, SqlState state, String found) {
+        // An open transaction may be adding a column of the domain, with values.
+        ddl.locks.lockExclusively(domain);
         var users = new RowTypeUsers(ddl, domain.oid());
         for (var table : ddl.view().relationsUsingType(domain.oid())) {
             for (var column : table.columns()) {

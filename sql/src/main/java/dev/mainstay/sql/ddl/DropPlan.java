@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import java.util.LinkedHashSet;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.ObjectAddress;
@@ -34,6 +35,8 @@ final class DropPlan {
 
     private final Set<ObjectAddress> targets = new java.util.HashSet<>();
 
+    private final Set<ObjectAddress> dependents = new LinkedHashSet<>();
+
     DropPlan(CatalogView catalog) {
         descriptions = new ObjectDescriptions(catalog);
         this.catalog = catalog;
@@ -65,6 +68,11 @@ final class DropPlan {
         }
         found.keySet().removeAll(found.keySet().stream().filter(this::goesWithItsWhole).toList());
         return List.copyOf(found.keySet());
+    }
+
+    /// Returns the dependents in the order in which [#collect] has met them.
+    Set<ObjectAddress> dependents() {
+        return dependents;
     }
 
     /// Reports the dependents that [#collect] has found: as a notice with CASCADE, or as error
@@ -149,6 +157,7 @@ final class DropPlan {
                 Comparator.comparing(
                                 (Edge edge) -> edge.dependent().object(), Integer::compareUnsigned)
                         .reversed());
+        edges.reversed().forEach(edge -> dependents.add(edge.dependent()));
         for (var edge : edges) {
             follow(edge, node);
         }
@@ -162,6 +171,7 @@ final class DropPlan {
         var dependent = edge.dependent();
         var owner = owner(dependent);
         if (owner != null && !owner.equals(edge) && !isBeingDropped(owner.on())) {
+            dependents.add(owner.on());
             follow(new Edge(owner.on(), by, edge.type()), by);
         } else {
             visit(dependent, new Edge(dependent, by, edge.type()));

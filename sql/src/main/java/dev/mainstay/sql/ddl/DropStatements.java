@@ -117,7 +117,6 @@ final class DropStatements {
         for (var trigger : found.relation().triggers()) {
             if (trigger.name().equals(names.getLast())) {
                 ddl.permissions().checkOwner(found, "relation");
-                ddl.lock(found.relation(), TableLockMode.ACCESS_EXCLUSIVE);
                 return new ObjectAddress(BuiltInObjects.CLASS_TRIGGER, trigger.oid(), 0);
             }
         }

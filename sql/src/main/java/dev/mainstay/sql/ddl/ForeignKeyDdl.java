@@ -231,7 +231,7 @@ final class ForeignKeyDdl {
 
     /// Returns the foreign keys that must be validated when these columns get new values. Locks
     /// their other tables now, because a restart is cheap only before rows are written.
-    List<Owned> lockKeysOver(Relation table, List<Integer> changed) {
+    List<Owned> lockKeysOver(Relation table, List<Integer> changed, int mode) {
         var found = new ArrayList<Owned>();
         for (var constraint : table.constraints()) {
             var key = constraint.foreign();
@@ -239,15 +239,14 @@ final class ForeignKeyDdl {
                     && (!Collections.disjoint(constraint.columns(), changed)
                             || refersTo(constraint, table, changed))) {
                 ddl.lock(
-                        Objects.requireNonNull(ddl.view().relation(key.table())),
-                        TableLockMode.SHARE_ROW_EXCLUSIVE);
+                        Objects.requireNonNull(ddl.view().relation(key.table())), mode);
                 found.add(new Owned(table.oid(), constraint));
             }
         }
         for (var child : ddl.view().referencing(table.oid())) {
             for (var constraint : child.constraints()) {
                 if (child.oid() != table.oid() && refersTo(constraint, table, changed)) {
-                    ddl.lock(child, TableLockMode.SHARE_ROW_EXCLUSIVE);
+                    ddl.lock(child, mode);
                     found.add(new Owned(child.oid(), constraint));
                 }
             }

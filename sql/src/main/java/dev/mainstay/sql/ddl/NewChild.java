@@ -48,6 +48,7 @@ final class NewChild {
         statement.inhRelations().forEach(this::addParent);
         var bound = statement.partbound();
         if (bound != null) {
+            new PartitionDdl(ddl).lockDefault(parents.getFirst());
             var bounds = new PartitionBoundDdl(ddl, parents.getFirst());
             table.bound = bounds.read(bound);
             bounds.checkFree(table.name, table.bound);

@@ -117,8 +117,7 @@ final class ObjectLocks {
         needed.values().forEach(this::lockShared);
     }
 
-    /// Returns whether dependents are affected: stored SQL contains the object's name, and columns
-    /// follow the rules of their types.
+    /// Returns whether dependents are affected: stored SQL contains the object's name.
     private static boolean mattersToDependents(CatalogObject before, CatalogObject after) {
         return switch (before) {
             case Namespace old -> !old.name().equals(((Namespace) after).name());
@@ -126,8 +125,10 @@ final class ObjectLocks {
                     !old.name().equals(((Routine) after).name())
                             || old.namespace() != ((Routine) after).namespace();
             case UserOperator old -> old.namespace() != ((UserOperator) after).namespace();
-
-            case UserType _, Extension _, Collation _ -> true;
+            case UserType old ->
+                    !old.name().equals(((UserType) after).name())
+                            || old.namespace() != ((UserType) after).namespace();
+            case Extension _, Collation _ -> true;
             default -> false;
         };
     }
@@ -135,9 +136,21 @@ final class ObjectLocks {
     /// Locks an object against being dropped or renamed.
     void lockShared(CatalogObject needed) {
         if (needed instanceof Relation relation) {
-            transaction.tables().lock(relation.oid(), TableLockMode.ACCESS_SHARE, LockWait.BLOCK);
+            lockShared(relation, TableLockMode.ACCESS_SHARE);
+        } else {
+            editor.lock(needed, RowLockMode.KEY_SHARE);
         }
-        editor.lock(needed, RowLockMode.KEY_SHARE);
+    }
+
+    /// Locks a relation that the statement relies on, but does not change.
+    void lockShared(Relation relation, int mode) {
+        transaction.tables().lock(relation.oid(), mode, LockWait.BLOCK);
+        editor.lock(relation, RowLockMode.KEY_SHARE);
+    }
+
+    /// Locks an object against other changes, but not against statements that start to refer to it.
+    void lockForChange(CatalogObject object) {
+        editor.lock(object, RowLockMode.NO_KEY_UPDATE);
     }
 
     /// Locks the tables that a query reads. As in PostgreSQL, a new view or table does that before

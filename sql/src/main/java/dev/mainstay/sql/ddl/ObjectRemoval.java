@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.BuiltInTextSearch;
@@ -25,14 +26,12 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Drops objects together with their parts and dependents. PostgreSQL's counterpart is
@@ -63,13 +62,13 @@ final class ObjectRemoval {
         var plan = new DropPlan(ddl.view());
         var nodes = plan.collect(targets);
         // Lock before refusing, since a lock's owner may yet drop what is in the way.
-        var checkUnused = lock(targets, nodes);
+        new RemovalLocks(ddl, mode).take(targets, plan, nodes);
         plan.report(targets, behavior, this::send);
-        checkUnused.run();
+        checkUnused(targets, nodes);
         var views = viewsOfNarrowedTables(targets, nodes);
         var gone = Set.copyOf(nodes);
         for (var node : nodes) {
-            var whole = relationOf(node);
+            var whole = relationOf(ddl.view(), node);
             boolean isPart =
                     whole != null
                             && whole.oid() != node.object()
@@ -133,82 +132,34 @@ final class ObjectRemoval {
                         Notice.Severity.NOTICE, detail == null ? body : body.withDetail(detail)));
     }
 
-    /// Locks the affected tables in oid order.
-    ///
-    /// @return the check that this transaction no longer uses them
-    private Runnable lock(List<ObjectAddress> targets, List<ObjectAddress> nodes) {
+    /// Checks that this transaction no longer uses the affected tables. Constraints, triggers,
+    /// defaults and policies can go while their table is in use, and their queued checks are then
+    /// skipped.
+    private void checkUnused(List<ObjectAddress> targets, List<ObjectAddress> nodes) {
+        var gone = Set.copyOf(nodes);
         var tables = new TreeMap<Integer, Relation>();
         for (var node : nodes) {
-            var relation = relationOf(node);
+            var relation = relationOf(ddl.view(), node);
             if (relation != null) {
                 tables.put(relation.oid(), relation);
             }
         }
-        var changing = List.copyOf(tables.values());
-        var gone = Set.copyOf(nodes);
-        var parents = new ArrayList<Relation>();
-        for (var relation : changing) {
-            var above = InheritanceTree.partitionedParent(ddl.view(), relation);
-            if (above != null && gone.contains(ObjectDependencies.relation(relation.oid(), 0))) {
-                tables.put(above.oid(), above);
-            }
-        }
-        for (var node : nodes) {
-            for (var relation : ddl.view().relationsMentioning(node.object())) {
-                if (rules(relation).anyMatch(node::equals)) {
-                    tables.put(relation.oid(), relation);
-                }
-            }
-        }
-        for (var relation : List.copyOf(tables.values())) {
-            // A foreign key also affects the writers of the referenced table.
-            boolean isGone = gone.contains(ObjectDependencies.relation(relation.oid(), 0));
-            for (var constraint : relation.constraints()) {
-                var parent =
-                        constraint.foreign() == null
-                                ? null
-                                : ddl.view().relation(constraint.foreign().table());
-                if (parent != null
-                        && (isGone
-                                || gone.contains(
-                                        new ObjectAddress(
-                                                BuiltInObjects.CLASS_CONSTRAINT,
-                                                constraint.oid(),
-                                                0)))) {
-                    tables.putIfAbsent(parent.oid(), parent);
-                    if (!isGone
-                            && targets.contains(
-                                    new ObjectAddress(
-                                            BuiltInObjects.CLASS_CONSTRAINT,
-                                            constraint.oid(),
-                                            0))) {
-                        parents.add(parent);
-                    }
-                }
-            }
-        }
-        tables.values().forEach(relation -> ddl.lock(relation, mode));
-        return () -> {
-            changing.forEach(relation -> ddl.checkUnused(relation, command(relation, gone)));
-            parents.forEach(parent -> ddl.checkUnused(parent, "ALTER TABLE"));
-        };
+        tables.values().forEach(table -> ddl.checkUnused(table, command(table, gone)));
+        targets.stream()
+                .filter(target -> target.catalog() == BuiltInObjects.CLASS_CONSTRAINT)
+                .forEach(target -> checkReferencedUnused(target.object()));
     }
 
-    /// Returns a table's constraints, triggers, defaults and policies. They can be dropped while it
-    /// is in use, and their queued checks are then skipped.
-    private static Stream<ObjectAddress> rules(Relation table) {
-        var constraints =
-                table.constraints().stream()
-                        .map(c -> new ObjectAddress(BuiltInObjects.CLASS_CONSTRAINT, c.oid(), 0));
-        var triggers =
-                table.triggers().stream()
-                        .map(t -> new ObjectAddress(BuiltInObjects.CLASS_TRIGGER, t.oid(), 0));
-        var defaults =
-                table.columns().stream()
-                        .filter(column -> column.defaultText() != null)
-                        .map(column -> ObjectDependencies.columnDefault(table, column.number()));
-        var policies = table.rowSecurity().policies().stream().map(PolicyDdl::address);
-        return Stream.of(constraints, triggers, defaults, policies).flatMap(part -> part);
+    private void checkReferencedUnused(int constraint) {
+        for (var table : ddl.view().relationsMentioning(constraint)) {
+            for (var key : table.constraints()) {
+                var foreign = key.oid() == constraint ? key.foreign() : null;
+                var referenced = foreign == null ? null : ddl.view().relation(foreign.table());
+                if (referenced != null) {
+                    ddl.checkUnused(referenced, "ALTER TABLE");
+                }
+            }
+        }
     }
 
     private static String command(Relation table, Set<ObjectAddress> nodes) {
@@ -222,12 +173,13 @@ final class ObjectRemoval {
                 : "ALTER TABLE";
     }
 
-    private @Nullable Relation relationOf(ObjectAddress node) {
+    /// Returns the relation that a node is, or has as a column or an index. Otherwise returns null.
+    static @Nullable Relation relationOf(CatalogView catalog, ObjectAddress node) {
         if (node.catalog() != BuiltInObjects.CLASS_RELATION) {
             return null;
         }
-        var relation = ddl.view().relation(node.object());
-        return relation == null ? ddl.view().tableOfIndex(node.object()) : relation;
+        var relation = catalog.relation(node.object());
+        return relation == null ? catalog.tableOfIndex(node.object()) : relation;
     }
 
     private void drop(ObjectAddress node) {

@@ -2,6 +2,8 @@ package dev.mainstay.sql.ddl;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.Optional;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
@@ -43,7 +45,7 @@ final class PartitionDdl {
         }
         var bound = bounds.read(written);
         // The default partition is locked first, as by the statements that route rows into it.
-        ofDefault(parent).forEach(table -> ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE));
+        lockDefault(parent);
         var found = ddl.get(action.name());
         var table = found.relation();
         ddl.permissions().checkOwner(found);
@@ -96,13 +98,22 @@ final class PartitionDdl {
         }
     }
 
+    static Optional<Relation> defaultPartition(CatalogView catalog, Relation parent) {
+        return catalog.children(parent.oid()).stream()
+                .filter(partition -> requireNonNull(partition.inheritance().bound()).isDefault())
+                .findAny();
+    }
+
     /// Returns the default partition with its descendants, or nothing.
     private List<Relation> ofDefault(Relation parent) {
-        return ddl.view().children(parent.oid()).stream()
-                .filter(partition -> requireNonNull(partition.inheritance().bound()).isDefault())
-                .flatMap(partition ->
-                        InheritanceTree.withAllDescendants(ddl.view(), partition).stream())
-                .toList();
+        return defaultPartition(ddl.view(), parent)
+                .map(partition -> InheritanceTree.withAllDescendants(ddl.view(), partition))
+                .orElse(List.of());
+    }
+
+    /// Locks the default partition before a new partition narrows its bound.
+    void lockDefault(Relation parent) {
+        ofDefault(parent).forEach(table -> ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE));
     }
 
     /// Does what a new partition, which is stored by now, means for other tables.
@@ -150,12 +161,13 @@ final class PartitionDdl {
     /// Makes a partition a table of its own. It keeps its indexes, keys and checks, and loses the
     /// triggers of its parent.
     void detach(Relation parent, Relation partition) {
-        new ReferencedPartitions(ddl).release(partition, true);
+        defaultPartition(ddl.view(), parent)
+                .ifPresent(table -> ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE));
         // A statement that routes rows through the parent holds the locks of the tables that it
         // fills.
-
         InheritanceTree.withAllDescendants(ddl.view(), partition)
                 .forEach(one -> ddl.lock(one, TableLockMode.ACCESS_EXCLUSIVE));
+        new ReferencedPartitions(ddl).checkUnreferenced(partition, TableLockMode.ACCESS_SHARE);
         ddl.checkUnused(partition, "ALTER TABLE");
         var table = ddl.current(partition.oid());
         var draft = new RelationDraft(table);
@@ -177,6 +189,7 @@ final class PartitionDdl {
                                 && !keys.contains(key.oid()))
                 .forEach(key -> ownForeignKey(draft, key, naming));
         ddl.put(draft.build());
+        new ReferencedPartitions(ddl).removeKeysTo(partition);
         new ObjectRemoval(ddl)
                 .drop(
                         table.triggers().stream()
@@ -197,6 +210,17 @@ final class PartitionDdl {
                 ddl.current(requireNonNull(key.foreign()).table()),
                 TableLockMode.SHARE_ROW_EXCLUSIVE);
         new ReferencedPartitions(ddl).addKeysBelow(table, key, naming);
+    }
+
+    /// Locks, from the top, the tables whose indexes become valid together with a table's index.
+    /// Locking them on the way up would deadlock with DDL on its way down, as in `pg_restore -j`.
+    void lockAbove(Relation table, int index) {
+        int above = table.inheritance().parentPart(index);
+        if (above != 0) {
+            var parent = ddl.current(table.inheritance().parents().getFirst());
+            lockAbove(parent, above);
+            ddl.lock(parent, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
+        }
     }
 
     /// ALTER INDEX … ATTACH PARTITION.

@@ -2,6 +2,8 @@ package dev.mainstay.sql.ddl;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.mainstay.sql.ast.TableElement.ConstrType;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
@@ -61,7 +63,9 @@ final class RecursiveAlter {
             new PartitionDdl(ddl).invalidateNewIndexes(root);
             ddl.view().children(root.oid()).forEach(this::keepOrphans);
         } else {
-            PartitionParts.passDown(ddl, root, mode);
+            // Partitions that were not altered above only get indexes, keys or triggers.
+            boolean isIndexOnly = actions.stream().allMatch(RecursiveAlter::addsIndexOnly);
+            PartitionParts.passDown(ddl, root, isIndexOnly ? TableLockMode.SHARE : mode);
         }
         validations.forEach(Runnable::run);
     }
@@ -78,13 +82,19 @@ final class RecursiveAlter {
                     AlterTableCmd.SetStorage _,
                     AlterTableCmd.DropExpression _ ->
                     true;
-            case AlterTableCmd.AddConstraint(var constraint) -> constraint.fk() == null;
+            case AlterTableCmd.AddConstraint(var constraint) -> constraint.fk() == null && !addsIndexOnly(action);
             case AlterTableCmd.DropConstraint drop -> isInheritable(drop.name());
             case AlterTableCmd.ValidateConstraint(var name) -> isInheritable(name);
             case AlterTableCmd.SwitchTrigger trigger ->
                     trigger.name() == null && root.kind() == RelationKind.PARTITIONED_TABLE;
             default -> false;
         };
+    }
+
+    private static boolean addsIndexOnly(AlterTableCmd action) {
+        return action instanceof AlterTableCmd.AddConstraint(var constraint)
+                && (constraint.contype() == ConstrType.UNIQUE
+                        || constraint.contype() == ConstrType.EXCLUSION);
     }
 
     private boolean isInheritable(String constraint) {

@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.function.BiConsumer;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
@@ -112,23 +113,37 @@ final class ReferencedPartitions {
 
     /// Refuses to detach a partition whose rows are referred to through its parent.
     ///
-    /// @param isRemoved whether to remove the partition's keys afterwards
-    void release(Relation partition, boolean isRemoved) {
-        for (var other : ddl.view().referencing(partition.oid())) {
-            for (var key : keysTo(other, partition.oid())) {
-                if (InheritanceTree.isForReferencedPartition(other, key)) {
-                    ddl.lock(
-                            other,
-                            isRemoved ? TableLockMode.ACCESS_EXCLUSIVE : TableLockMode.SHARE);
-                    InheritanceTree.withAllDescendants(ddl.view(), other)
-                            .forEach(table -> ddl.lock(table, TableLockMode.SHARE));
-                    ddl.rewrite().checkUnreferenced(ddl.rewriteContext(), other, key);
-                    if (isRemoved) {
-                        var draft = new RelationDraft(ddl.current(other.oid()));
-                        removeKeysBelow(draft, key.oid());
-                        draft.constraints.removeIf(one -> one.oid() == key.oid());
-                        ddl.put(draft.build());
-                    }
+    /// @param modeBelow the mode in which the partitions of a referencing table are locked. It must
+    ///   stop their writers, unless the caller holds `partition` exclusively.
+    void checkUnreferenced(Relation partition, int modeBelow) {
+        forEachKeyTo(
+                partition,
+                (table, key) -> {
+                    ddl.lock(table, TableLockMode.SHARE);
+                    InheritanceTree.withAllDescendants(ddl.view(), table)
+                            .forEach(one -> ddl.locks.lockShared(one, modeBelow));
+                    ddl.rewrite().checkUnreferenced(ddl.rewriteContext(), table, key);
+                });
+    }
+
+    /// Removes the keys that guard a detached partition on behalf of its former parent.
+    void removeKeysTo(Relation partition) {
+        forEachKeyTo(
+                partition,
+                (table, key) -> {
+                    ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
+                    var draft = new RelationDraft(ddl.current(table.oid()));
+                    removeKeysBelow(draft, key.oid());
+                    draft.constraints.removeIf(one -> one.oid() == key.oid());
+                    ddl.put(draft.build());
+                });
+    }
+
+    private void forEachKeyTo(Relation partition, BiConsumer<Relation, Constraint> action) {
+        for (var table : ddl.view().referencing(partition.oid())) {
+            for (var key : keysTo(table, partition.oid())) {
+                if (InheritanceTree.isForReferencedPartition(table, key)) {
+                    action.accept(table, key);
                 }
             }
         }

@@ -106,10 +106,12 @@ final class TypeDdl {
             throw DdlErrors.wrongKind(name, "an enum");
         }
         ddl.permissions().checkOwner(type);
-        ddl.locks.lockExclusively(type);
+        ddl.locks.lockForChange(type);
         checkLabel(statement.newVal());
         var old = statement.oldVal();
         if (old != null) {
+            // Stored SQL contains the label.
+            ddl.locks.lockExclusively(type);
             var texts = StoredSqlRewrite.ofUsers(ddl, type.oid());
             var missing = new MissingValues(ddl, type.oid());
             ddl.put(withLabels(type, renamed(type, old, statement.newVal())));

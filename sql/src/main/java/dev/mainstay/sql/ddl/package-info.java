@@ -33,7 +33,7 @@
 /// - Databases: [DatabaseDdl], [DatabaseOptions], [DatabaseCopy].
 /// - Roles and privileges: [RoleDdl], [RolePermissions], [GrantDdl], [GrantList], [OwnerGrants],
 ///   [OwnershipDdl], [LargeObjectDdl].
-/// - DROP: [DropStatements], [DropOwned], [DropPlan], [ObjectRemoval].
+/// - DROP: [DropStatements], [DropOwned], [DropPlan], [ObjectRemoval], [RemovalLocks].
 /// - Collations: [CollationDdl], [IndexCollations].
 /// - Renames and stored SQL: [RenameDdl], [StoredSqlWriter], [StoredSqlRewrite],
 ///   [DomainTextRewrite], [RoutineTextRewrite], [PolicyTextRewrite], [QueryReferences],

@@ -51,8 +51,8 @@ final class DeadlockDetector {
                     return new Cycle(step.soft);
                 }
             }
-            if (followsSoft && !step.waiter.request.isRow()) {
-                for (var earlier : step.waiter.blockingWaiters()) {
+            if (followsSoft) {
+                for (var earlier : step.waiter.predecessors()) {
                     var soft = new SoftEdge(step.waiter, earlier);
                     if (isBack(earlier, soft)) {
                         return new Cycle(soft);

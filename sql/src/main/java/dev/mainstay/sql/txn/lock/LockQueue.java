@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,12 @@ final class LockQueue {
 
         /// The owners for which a [LockRequest#isWaitForHolders] waits; null for other requests.
         private @Nullable List<Owner> awaited;
+
+        /// Made when a request first overtakes this one.
+        private @Nullable StarvationGuard guard;
+
+        /// The starving request for the row, which this one lets go first.
+        @Nullable Waiter yieldsTo;
 
         Waiter(Owner owner, LockRequest request, LockQueue queue, Condition wakeUp) {
             this.owner = owner;
@@ -65,6 +72,33 @@ final class LockQueue {
                     .filter(other -> (request.conflicts() & other.request.bit()) != 0)
                     .toList();
         }
+
+        /// Returns the requests that must be granted before this one.
+        List<Waiter> predecessors() {
+            if (!request.isRow()) {
+                return blockingWaiters();
+            }
+            return isYielding() ? List.of(Objects.requireNonNull(yieldsTo)) : List.of();
+        }
+
+        boolean isYielding() {
+            return yieldsTo != null && yieldsTo.equals(yieldsTo.owner.waiting);
+        }
+
+        /// Returns how much longer this request lets [#yieldsTo] go first.
+        long yieldNanos() {
+            return yieldsTo == null || yieldsTo.guard == null
+                    ? Long.MAX_VALUE
+                    : yieldsTo.guard.nanosLeft();
+        }
+
+        private boolean holdsBack() {
+            var holders = blockingHolders();
+            if (guard == null) {
+                guard = new StarvationGuard(holders);
+            }
+            return guard.holdsBack(holders);
+        }
     }
 
     LockQueue(Key key) {
@@ -93,18 +127,31 @@ final class LockQueue {
     }
 
     /// Returns where a new request of this owner joins the queue. As in PostgreSQL, it goes ahead
-    /// of the first request that already waits for the owner, else last.
+    /// of the first request that already waits for the owner, else last. A request for a row is
+    /// always last: waiters for a row never block each other, so their order only decides whose
+    /// turn is next.
     int positionFor(Owner owner) {
-        int held = waiters.isEmpty() ? 0 : holders.getOrDefault(owner, 0);
-        if (held != 0 && LockRequest.isRow(key)) {
-            return 0;
-        }
+        int held = waiters.isEmpty() || LockRequest.isRow(key) ? 0 : holders.getOrDefault(owner, 0);
         for (int i = 0; held != 0 && i < waiters.size(); i++) {
             if ((waiters.get(i).request.conflicts() & held) != 0) {
                 return i;
             }
         }
         return waiters.size();
+    }
+
+    /// Returns the starving waiter that a request for a free row must not overtake, or null. An
+    /// owner that has locked the row already is never held back.
+    @Nullable Waiter starvedBy(Owner owner, LockRequest request) {
+        if (waiters.isEmpty() || holders.containsKey(owner)) {
+            return null;
+        }
+        for (var waiter : waiters) {
+            if ((waiter.request.conflicts() & request.bit()) != 0 && waiter.holdsBack()) {
+                return waiter;
+            }
+        }
+        return null;
     }
 
     /// Whether one of the first `count` requests wants any of the modes `conflicts`.

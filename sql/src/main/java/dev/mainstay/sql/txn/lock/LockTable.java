@@ -57,7 +57,7 @@ public final class LockTable {
         int unspillable;
 
         private int session;
-        private @Nullable Waiter waiting;
+        @Nullable Waiter waiting;
         private boolean isCancelled;
         private boolean isReleased;
 
@@ -96,14 +96,20 @@ public final class LockTable {
             boolean mayPass =
                     isWaiting || (queue.holders.getOrDefault(owner, 0) & request.bit()) != 0;
             int position = mayPass ? queue.positionFor(owner) : queue.waiters.size();
-            // As in PostgreSQL, a row lock that conflicts with no holder does not queue.
-            boolean isNext = request.isRow() || !queue.isWanted(position, request.conflicts());
-            if (isNext && queue.isFree(owner, request.conflicts())) {
+            boolean isFree = queue.isFree(owner, request.conflicts());
+            // As in PostgreSQL, a free row is granted past its waiters, unless one of them starves.
+            var starving = isFree && request.isRow() ? queue.starvedBy(owner, request) : null;
+            boolean isNext =
+                    request.isRow()
+                            ? starving == null
+                            : !queue.isWanted(position, request.conflicts());
+            if (isNext && isFree) {
                 grant(queue, owner, request);
                 return true;
             }
             if (isWaiting) {
                 var waiter = new Waiter(owner, request, queue, monitor.newCondition());
+                waiter.yieldsTo = starving;
                 queue.waiters.add(position, waiter);
                 await(waiter, timeoutNanos);
             }
@@ -167,7 +173,13 @@ public final class LockTable {
                 if (left <= 0) {
                     throw timedOut();
                 }
-                left = waiter.wakeUp.awaitNanos(left);
+                long nanos = Math.min(left, waiter.yieldNanos());
+                if (nanos <= 0) {
+                    waiter.yieldsTo = null;
+                    wake(waiter.queue);
+                } else {
+                    left -= nanos - waiter.wakeUp.awaitNanos(nanos);
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -206,6 +218,7 @@ public final class LockTable {
                         .withHint("See server log for query details.");
             }
             var queue = soft.later().queue;
+            soft.later().yieldsTo = null;
             queue.waiters.remove(soft.later());
             queue.waiters.add(queue.waiters.indexOf(soft.earlier()), soft.later());
             wake(queue);
@@ -236,7 +249,9 @@ public final class LockTable {
                     waiter.isGranted = true;
                     endWait(waiter);
                 }
-            } else if ((blocked & conflicts) == 0 && queue.isFree(waiter.owner, conflicts)) {
+            } else if ((blocked & conflicts) == 0
+                    && !waiter.isYielding()
+                    && queue.isFree(waiter.owner, conflicts)) {
                 waiters.remove();
                 grant(queue, waiter.owner, waiter.request);
                 waiter.isGranted = true;
