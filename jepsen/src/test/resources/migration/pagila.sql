@@ -51,7 +51,7 @@ alter table inventory add column supplier_id int
 create table supplier (supplier_id int primary key)
 alter table inventory add foreign key (supplier_id) references supplier
 create table damage (inventory_id int references inventory on delete cascade, cost numeric)
-drop table damage
+begin; lock inventory; drop table damage; commit
 alter table payment add foreign key (customer_id) references customer
 alter table payment add foreign key (rental_id) references rental
 

@@ -11,8 +11,8 @@ import java.util.function.IntSupplier;
 /// One session of a rental shop at READ COMMITTED, which never retries. It runs on a thread of its
 /// own until that thread is interrupted.
 ///
-/// Its transaction blocks write `payment`, `rental` and `customer` in that order, which is the order
-/// in which PostgreSQL's DDL locks the two sides of their foreign keys.
+/// Its transaction blocks write `payment`, `customer` and `rental` in that order, which is the
+/// order in which PostgreSQL's DDL locks the two sides of their foreign keys.
 final class PagilaClient implements Runnable {
     /// The amount of every payment that a client makes. Pagila has no such payment.
     static final String AMOUNT = "77.77";
@@ -78,8 +78,11 @@ final class PagilaClient implements Runnable {
             case 0 -> pay(session, customer, rental);
             case 1 -> {
                 pay(session, customer, rental);
+                run(
+                        session,
+                        "update customer set active = active + 1 where customer_id = ?",
+                        customer);
                 run(session, "update rental set return_date = now() where rental_id = ?", rental);
-                run(session, "update customer set active = active + 1 where customer_id = ?", customer);
             }
             case 2 ->
                     run(
@@ -88,25 +91,39 @@ final class PagilaClient implements Runnable {
                                     + " values (clock_timestamp(), ?, ?, 1)",
                             1 + number,
                             customer);
-            case 3 -> run(session, "update rental set staff_id = 3 - least(staff_id, 2) where rental_id = ?", rental);
+            case 3 ->
+                    run(
+                            session,
+                            "update rental set staff_id = 3 - least(staff_id, 2) where rental_id ="
+                                    + " ?",
+                            rental);
             case 4 -> {
                 int item = 100_000 + number;
-                run(session, "insert into inventory (inventory_id, film_id, store_id) values (?, ?, 1)", item, film);
+                run(
+                        session,
+                        "insert into inventory (inventory_id, film_id, store_id) values (?, ?, 1)",
+                        item,
+                        film);
                 run(session, "delete from inventory where inventory_id = ?", item);
             }
             case 5 -> {
-                run(session, "update film set rating = 'R', release_year = 2000 + ? where film_id = ?", customer, film);
                 run(
                         session,
-                        "insert into film_actor (actor_id, film_id) values (?, ?)"
-                                + " on conflict (actor_id, film_id) do update set last_update = now()",
+                        "update film set rating = 'R', release_year = 2000 + ? where film_id = ?",
+                        customer,
+                        film);
+                run(
+                        session,
+                        "insert into film_actor (actor_id, film_id) values (?, ?) on conflict"
+                                + " (actor_id, film_id) do update set last_update = now()",
                         customer,
                         film);
             }
             case 6 ->
                     run(
                             session,
-                            "update payment set staff_id = 3 - least(staff_id, 2) where payment_id = ?",
+                            "update payment set staff_id = 3 - least(staff_id, 2) where payment_id"
+                                    + " = ?",
                             16_050 + random.nextInt(16_000));
             default ->
                     run(
@@ -120,7 +137,8 @@ final class PagilaClient implements Runnable {
     private void pay(Connection session, int customer, int rental) throws SQLException {
         run(
                 session,
-                "insert into payment (customer_id, staff_id, rental_id, amount, payment_date) values (?, 1, ?, "
+                "insert into payment (customer_id, staff_id, rental_id, amount, payment_date)"
+                        + " values (?, 1, ?, "
                         + AMOUNT
                         + ", timestamptz '2021-12-15 00:00+00' + ? * interval '1 month')",
                 customer,

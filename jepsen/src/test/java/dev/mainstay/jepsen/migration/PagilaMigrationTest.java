@@ -1,14 +1,20 @@
 package dev.mainstay.jepsen.migration;
 
 import static dev.mainstay.jepsen.compat.Queries.rows;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,10 +26,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /// The sample database Pagila goes through online migrations and a rotation of its partitions,
 /// under clients that never retry. Nobody may get an error.
@@ -53,9 +58,9 @@ class PagilaMigrationTest {
     private final List<String> errors = new CopyOnWriteArrayList<>();
     private final List<PagilaClient> clients = new ArrayList<>();
 
-    /// The test's thread writes these two fields, and the clients read them.
-    private volatile int month = 7;
+    private final AtomicInteger month = new AtomicInteger(7);
 
+    /// The test's thread writes it, and the clients name it in their errors.
     private volatile String migration = "none";
 
     @Test
@@ -75,7 +80,10 @@ class PagilaMigrationTest {
     }
 
     private void migrateUnderLoad(List<Integer> ports, String options) throws Exception {
-        var uris = ports.stream().map(port -> "postgresql://127.0.0.1:" + port + "/postgres" + options).toList();
+        var uris =
+                ports.stream()
+                        .map(port -> "postgresql://127.0.0.1:" + port + "/postgres" + options)
+                        .toList();
         load(uris.getFirst(), "pagila-schema.sql.gz");
         load(uris.getFirst(), "pagila-data.sql.gz");
         var sessions = new ArrayList<Connection>();
@@ -88,7 +96,7 @@ class PagilaMigrationTest {
         try {
             for (int i = 0; i < CLIENTS; i++) {
                 var url = "jdbc:" + uris.get(i % uris.size());
-                clients.add(new PagilaClient(i, url, () -> month, this::report));
+                clients.add(new PagilaClient(i, url, month::get, this::report));
                 threads.add(Thread.ofPlatform().start(clients.getLast()));
             }
             var migrations = migrations();
@@ -108,7 +116,11 @@ class PagilaMigrationTest {
         assertThat(errors).isEmpty();
         assertThat(number(first, "select sum(active) from customer") - active)
                 .isEqualTo(clients.stream().mapToInt(client -> client.visits.get()).sum());
-        assertThat(number(first, "select count(*) from payment where amount = " + PagilaClient.AMOUNT))
+        assertThat(
+                        number(
+                                first,
+                                "select count(*) from payment where amount = "
+                                        + PagilaClient.AMOUNT))
                 .isEqualTo(clients.stream().mapToInt(client -> client.payments.get()).sum());
         checkKeysAndIndexes(first);
         for (var session : sessions) {
@@ -119,7 +131,9 @@ class PagilaMigrationTest {
     private static void load(String uri, String file) throws IOException {
         try (var in = new GZIPInputStream(Files.newInputStream(PAGILA.resolve(file)))) {
             var psql = List.of("psql", "-Xq", "-v", "ON_ERROR_STOP=1", uri);
-            var ran = ExternalCommand.run(psql, Map.of(), new String(in.readAllBytes(), UTF_8), PATIENCE);
+            var ran =
+                    ExternalCommand.run(
+                            psql, Map.of(), new String(in.readAllBytes(), UTF_8), PATIENCE);
             assertThat(ran.succeeded()).as(ran.err()).isTrue();
         }
     }
@@ -135,23 +149,26 @@ class PagilaMigrationTest {
 
     /// Adds next month's partition, moves the clients to it, and removes the oldest partition.
     private void rotate(Connection session, boolean isConcurrent) {
-        var next = "payment_p2022_%02d".formatted(month + 1);
+        var next = "payment_p2022_%02d".formatted(month.get() + 1);
         var bounds =
                 " for values from ('2022-%02d-01 00:00+00') to ('2022-%02d-01 00:00+00')"
-                        .formatted(month + 1, month + 2);
-        var oldest = "payment_p2022_%02d".formatted(month - 6);
+                        .formatted(month.get() + 1, month.get() + 2);
+        var oldest = "payment_p2022_%02d".formatted(month.get() - 6);
         if (isConcurrent) {
             migrate(session, "create table " + next + " (like payment including all)");
             migrate(session, "alter table payment attach partition " + next + bounds);
             migrate(session, "alter table payment detach partition " + oldest + " concurrently");
-            // DROP TABLE would lock three referenced tables at once, and deadlock in PostgreSQL too.
+            // DROP TABLE would lock three referenced tables at once, and deadlock in PostgreSQL
+            // too.
             for (var column : List.of("customer_id", "rental_id", "staff_id")) {
-                migrate(session, "alter table %s drop constraint %1$s_%s_fkey".formatted(oldest, column));
+                migrate(
+                        session,
+                        "alter table %s drop constraint %1$s_%s_fkey".formatted(oldest, column));
             }
         } else {
             migrate(session, "create table " + next + " partition of payment" + bounds);
         }
-        month = month + 1;
+        month.incrementAndGet();
         migrate(session, "drop table " + oldest);
     }
 
@@ -165,7 +182,10 @@ class PagilaMigrationTest {
         }
         for (var client : clients) {
             int goal = client.transactions.get() + 3;
-            Await.until("the clients go on after " + text, PATIENCE, () -> client.transactions.get() >= goal);
+            Await.until(
+                    "the clients go on after " + text,
+                    PATIENCE,
+                    () -> client.transactions.get() >= goal);
         }
     }
 

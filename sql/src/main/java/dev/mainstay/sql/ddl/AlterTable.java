@@ -1,12 +1,12 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.ast.TableStmt.AlterTableStmt;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 
 /// ALTER TABLE, and ALTER of other relations; PostgreSQL's counterpart is `tablecmds.c`. Each
@@ -53,9 +53,7 @@ final class AlterTable {
             case AlterTableCmd.AttachPartition attach -> partitions.attach(relation, attach);
             case AlterTableCmd.DetachPartition detach ->
                     new ConcurrentDetach(ddl).begin(relation, detach);
-            default ->
-                    new RecursiveAlter(ddl, relation, statement.cmds())
-                            .run(!name.inh(), mode);
+            default -> new RecursiveAlter(ddl, relation, statement.cmds()).run(!name.inh(), mode);
         }
     }
 

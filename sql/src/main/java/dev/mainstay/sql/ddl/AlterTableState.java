@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.DropBehavior;
@@ -16,6 +15,8 @@ import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.ObjectDependencies;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -338,7 +339,9 @@ final class AlterTableState {
                                                         .collation())
                         .map(Column::number)
                         .toList();
-        var keys = new ForeignKeyDdl(ddl, naming).lockKeysOver(draft.build(), changed, TableLockMode.SHARE_ROW_EXCLUSIVE);
+        var keys =
+                new ForeignKeyDdl(ddl, naming)
+                        .lockKeysOver(draft.build(), changed, TableLockMode.SHARE_ROW_EXCLUSIVE);
         Relation after;
         if (needsRewrite && before.storage() != 0) {
             constants.forEach(values::putIfAbsent);

@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl;
 
-import java.util.LinkedHashSet;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.ObjectAddress;
@@ -10,14 +9,17 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.DependencyType;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.system.ObjectDependencies.Edge;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Finds everything that a DROP removes: the targets, their parts and their dependents. Reports the
 /// dependents as PostgreSQL's `dependency.c` does.

@@ -19,6 +19,7 @@ import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Oids;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -238,8 +239,7 @@ final class ForeignKeyDdl {
             if (key != null
                     && (!Collections.disjoint(constraint.columns(), changed)
                             || refersTo(constraint, table, changed))) {
-                ddl.lock(
-                        Objects.requireNonNull(ddl.view().relation(key.table())), mode);
+                ddl.lock(Objects.requireNonNull(ddl.view().relation(key.table())), mode);
                 found.add(new Owned(table.oid(), constraint));
             }
         }

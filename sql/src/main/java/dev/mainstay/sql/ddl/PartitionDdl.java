@@ -2,19 +2,20 @@ package dev.mainstay.sql.ddl;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.Optional;
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+
 import java.util.List;
+import java.util.Optional;
 
 /// ATTACH and DETACH PARTITION, for tables and for indexes.
 ///

@@ -2,9 +2,8 @@ package dev.mainstay.sql.ddl;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.mainstay.sql.ast.TableElement.ConstrType;
-import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.ast.AlterTableCmd;
+import dev.mainstay.sql.ast.TableElement.ConstrType;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
@@ -12,6 +11,8 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -82,7 +83,8 @@ final class RecursiveAlter {
                     AlterTableCmd.SetStorage _,
                     AlterTableCmd.DropExpression _ ->
                     true;
-            case AlterTableCmd.AddConstraint(var constraint) -> constraint.fk() == null && !addsIndexOnly(action);
+            case AlterTableCmd.AddConstraint(var constraint) ->
+                    constraint.fk() == null && !addsIndexOnly(action);
             case AlterTableCmd.DropConstraint drop -> isInheritable(drop.name());
             case AlterTableCmd.ValidateConstraint(var name) -> isInheritable(name);
             case AlterTableCmd.SwitchTrigger trigger ->

@@ -2,7 +2,6 @@ package dev.mainstay.sql.ddl;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.function.BiConsumer;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
@@ -10,9 +9,11 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /// Keeps the keys that a foreign key to a partitioned table has for each of that table's
 /// partitions. As in PostgreSQL they are further constraints of the referencing table, so that

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.system.ObjectDependencies;
+
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -6,10 +6,13 @@ import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.LockTable.Owner;
 import dev.mainstay.statemachine.mvcc.Key;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
+import java.util.concurrent.locks.LockSupport;
 
 /// Every waiter for a row gets its turn.
 class RowLockFairnessTest {
@@ -39,7 +42,7 @@ class RowLockFairnessTest {
                         () -> table.acquire(owner, new LockRequest(ROW, mode.mode()), true, 0),
                         Thread::startVirtualThread);
         while (table.awaited(owner) == null && !granted.isDone()) {
-            Thread.yield();
+            LockSupport.parkNanos(100_000);
         }
         return granted;
     }
@@ -64,8 +67,13 @@ class RowLockFairnessTest {
         var writer = holder(RowLockMode.REWRITE);
         var waiting =
                 new ArrayList<>(
-                        List.of(holder(RowLockMode.KEY_SHARE), owner(), holder(RowLockMode.KEY_SHARE)));
-        waiting.forEach(owner -> request(owner, RowLockMode.REWRITE));
+                        List.of(
+                                holder(RowLockMode.KEY_SHARE),
+                                owner(),
+                                holder(RowLockMode.KEY_SHARE)));
+        for (var owner : waiting) {
+            assertThat(request(owner, RowLockMode.REWRITE)).isNotDone();
+        }
 
         while (!waiting.isEmpty()) {
             table.release(writer);

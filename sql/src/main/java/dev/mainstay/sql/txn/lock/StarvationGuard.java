@@ -1,6 +1,7 @@
 package dev.mainstay.sql.txn.lock;
 
 import dev.mainstay.sql.txn.lock.LockTable.Owner;
+
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -11,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 /// As in PostgreSQL, a request for a row overtakes the waiters if it conflicts with no holder. A
 /// strict queue would stop all inserts of children for as long as one idle sharer stays. So new
 /// requests are held back only when the waiter is blocked by overtakers alone, and only for a
-/// limited time. If the overtakers outlast that time, nobody is held back again until they are gone,
-/// and the next limit is twice as long.
+/// limited time. If the overtakers outlast that time, nobody is held back again until they are
+/// gone, and the next limit is twice as long.
 final class StarvationGuard {
     private static final int OVERTAKERS_MAX = 16;
 
