@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.txn.StatementSnapshot;
@@ -18,7 +19,10 @@ final class OpenQuery implements Rows {
     private final Engine.Prepared plan;
     private final Rows rows;
     private final StatementSnapshot snapshot;
-    private final CatalogView catalog;
+    private CatalogView catalog;
+
+    /// The settings' count of changes when the catalog got its search path.
+    private int settingChanges;
 
     /// The value of `ha.as_of` that has chosen the catalog.
     private final String point;
@@ -31,6 +35,7 @@ final class OpenQuery implements Rows {
         this.plan = plan;
         this.rows = rows;
         catalog = context.view();
+        settingChanges = context.settings.changes();
         point = context.asOf.point;
         var retained = context.transaction().snapshots().retain();
         snapshot = retained;
@@ -55,7 +60,16 @@ final class OpenQuery implements Rows {
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        return isClosed ? null : context.env.call(catalog, point, nextInSnapshot);
+        if (isClosed) {
+            return null;
+        }
+        if (settingChanges != context.settings.changes()
+                && catalog instanceof CatalogSnapshot known) {
+            // Settings are not part of a snapshot: functions use the search path of the moment.
+            settingChanges = context.settings.changes();
+            catalog = new SearchPath(context).apply(known);
+        }
+        return context.env.call(catalog, point, nextInSnapshot);
     }
 
     @Override
