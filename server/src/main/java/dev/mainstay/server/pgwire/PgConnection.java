@@ -79,6 +79,10 @@ final class PgConnection implements Runnable {
         return in.hasReservation() ? waiting.nanos() : 0;
     }
 
+    boolean isAuthenticated() {
+        return isAuthenticated;
+    }
+
     int key() {
         return key;
     }
@@ -148,7 +152,7 @@ final class PgConnection implements Runnable {
         if (!acceptsAnyNode(startup)) {
             port.awaitLeader();
         }
-        try (var session = sessions.open(login, client)) {
+        try (var session = port.openSession(this, login, client, startup.isReplication())) {
             client.open(session, login);
             if (startup.isReplication()) {
                 session.beginReplication(role);
@@ -165,6 +169,8 @@ final class PgConnection implements Runnable {
             } finally {
                 port.forget(session.processId());
             }
+        } finally {
+            port.endSession(this);
         }
     }
 

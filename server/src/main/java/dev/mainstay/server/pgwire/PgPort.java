@@ -8,6 +8,9 @@ import dev.mainstay.server.security.hba.HbaRule.Client;
 import dev.mainstay.server.security.hba.HbaRules;
 import dev.mainstay.server.telemetry.FileHandles;
 import dev.mainstay.sql.memory.SqlThreads;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.SessionClient;
 import dev.mainstay.sql.session.Sessions;
 
 import org.jspecify.annotations.Nullable;
@@ -20,8 +23,10 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -39,8 +44,13 @@ public final class PgPort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PgPort.class);
     private static final int BACKLOG = 512;
 
-    /// Includes the connections that are not yet authenticated.
-    private static final int SOCKETS_MAX = 1_000;
+    /// See [PendingConnections].
+    private static final int PENDING_MAX = 500;
+
+    private static final Duration PENDING_GRACE = Duration.ofSeconds(3);
+
+    /// How many connections are accepted for superusers when file handles are short.
+    private static final int SPARE_MAX = 8;
 
     /// How much of the heap the large messages of all connections may take.
     private static final long MESSAGES_MAX = Runtime.getRuntime().maxMemory() * 2 / 5;
@@ -57,6 +67,11 @@ public final class PgPort implements AutoCloseable {
     private final MessageBudget budget = new MessageBudget(MESSAGES_MAX, this::evictStalled);
     private final Set<PgConnection> connections = ConcurrentHashMap.newKeySet();
     private final Map<Integer, PgConnection> byProcess = new ConcurrentHashMap<>();
+    private final PendingConnections pending = new PendingConnections(PENDING_MAX, PENDING_GRACE);
+
+    /// The connections that were accepted although file handles were short, the oldest first.
+    private final Queue<PgConnection> spare = new ConcurrentLinkedQueue<>();
+
     private final AtomicLong number = new AtomicLong();
 
     /// Volatile: set by the thread that stops the node.
@@ -144,11 +159,19 @@ public final class PgPort implements AutoCloseable {
         while (!server.isClosed()) {
             try {
                 var socket = server.accept();
-                if (connections.size() >= SOCKETS_MAX || !FileHandles.OF_PROCESS.admitsClient()) {
+                pending.awaitRoom();
+                if (FileHandles.OF_PROCESS.admitsClient()) {
+                    serve(new PgConnection(socket, this, sessions, budget));
+                } else if (makeSpareRoom()) {
+                    var connection = new PgConnection(socket, this, sessions, budget);
+                    spare.add(connection);
+                    serve(connection);
+                } else {
                     socket.close();
-                    continue;
                 }
-                serve(new PgConnection(socket, this, sessions, budget));
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                return;
             } catch (IOException e) {
                 if (!server.isClosed()) {
                     LOG.warn("a SQL client could not connect: {}", e.toString());
@@ -157,8 +180,41 @@ public final class PgPort implements AutoCloseable {
         }
     }
 
+    /// Returns whether a spare connection is free, after closing one that has not logged in.
+    private boolean makeSpareRoom() {
+        if (spare.size() >= SPARE_MAX) {
+            spare.stream()
+                    .filter(one -> !one.isAuthenticated())
+                    .findFirst()
+                    .ifPresent(oldest -> {
+                        oldest.close();
+                        spare.remove(oldest);
+                    });
+        }
+        return spare.size() < SPARE_MAX;
+    }
+
+    /// Opens the session of an authenticated connection, which calls [#endSession] afterwards.
+    Session openSession(
+            PgConnection connection, Login login, SessionClient client, boolean isReplication) {
+        if ((isReplication || !login.isSuperuser()) && spare.contains(connection)) {
+            throw Sessions.slotsReserved().withDetail("The node is short of file handles.");
+        }
+        var session =
+                isReplication
+                        ? sessions.openReplication(login, client)
+                        : sessions.open(login, client);
+        pending.remove(connection);
+        return session;
+    }
+
+    void endSession(PgConnection connection) {
+        pending.add(connection);
+    }
+
     private void serve(PgConnection connection) {
         connections.add(connection);
+        pending.add(connection);
         try {
             SqlThreads.unstarted("sql-" + number.incrementAndGet(), connection).start();
         } catch (OutOfMemoryError e) {
@@ -189,6 +245,8 @@ public final class PgPort implements AutoCloseable {
     }
 
     void forget(PgConnection connection) {
+        pending.remove(connection);
+        spare.remove(connection);
         connections.remove(connection);
     }
 

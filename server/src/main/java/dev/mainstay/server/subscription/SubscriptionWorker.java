@@ -126,11 +126,7 @@ final class SubscriptionWorker {
                 LOG.debug("the worker of {} tries again", subscription);
             }
         } catch (SqlException e) {
-            LOG.atLevel(e.state() == SqlState.TOO_MANY_CONNECTIONS ? Level.WARN : Level.DEBUG)
-                    .log(
-                            "the worker of {} is started again later: {}",
-                            subscription,
-                            e.getMessage());
+            LOG.debug("the worker of {} is started again later: {}", subscription, e.getMessage());
         } catch (InterruptedException | RuntimeException | Error e) {
             // The store closes under a running worker when the node stops.
             if (!isStopped()) {

@@ -2,6 +2,18 @@ package dev.mainstay.server.pgwire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.server.kv.watch.Await;
+import dev.mainstay.server.sql.DiscardingClient;
+import dev.mainstay.sql.session.Sessions;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -11,14 +23,8 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whatever a client sends or omits, it gets a clear error or a closed connection, and other
 /// clients are still served.
@@ -28,11 +34,13 @@ class RudeSqlClientTest {
     private static final int DEEP = 10_000;
     private static final int MILLION = 1_000_000;
 
+    private static Sessions sessions;
     private static PgPort server;
 
     @BeforeAll
     static void open() throws IOException {
-        server = DevServer.open(0);
+        sessions = DevServer.sessions(LIMIT);
+        server = PgPort.open("127.0.0.1", 0, sessions, (_, _, _) -> {});
     }
 
     @AfterAll
@@ -186,6 +194,53 @@ class RudeSqlClientTest {
             }
         } finally {
             idle.forEach(RawClient::close);
+        }
+    }
+
+    @Test
+    void aFullPool_leavesRoomForSuperusers_andForTheNodeItself() throws IOException {
+        var idle = new ArrayList<RawClient>();
+        try {
+            idle.add(new RawClient(server.port(), "postgres"));
+            idle.getFirst().run("Q create role pool login");
+            idle.getFirst().run("Q create database pool");
+            Await.until("earlier sessions have ended", () -> sessions.all().size() == 1);
+            while (idle.size() < LIMIT - 3) {
+                idle.add(new RawClient(server.port(), "pool"));
+                assertThat(idle.getLast().greeting().toString()).doesNotContain("Error");
+            }
+            try (var late = new RawClient(server.port(), "pool")) {
+                assertThat(late.greeting().toString())
+                        .contains(
+                                "Error(FATAL 53300 remaining connection slots are reserved for"
+                                        + " non-replication superuser connections)");
+            }
+            while (idle.size() < LIMIT) {
+                idle.add(new RawClient(server.port(), "postgres"));
+                assertThat(idle.getLast().run("Q select 42")).contains("42");
+            }
+            sessions.executeInternal(new DiscardingClient(), Map.of(), "create role by_the_node");
+            assertThat(sessions.currentCatalog().role("by_the_node")).isNotNull();
+        } finally {
+            idle.forEach(RawClient::close);
+        }
+    }
+
+    @Test
+    void connectionsThatNeverLogIn_lockNobodyOut() throws IOException {
+        var silent = new ArrayList<Socket>();
+        try {
+            while (silent.size() < 600) {
+                silent.add(new Socket(InetAddress.getLoopbackAddress(), server.port()));
+            }
+
+            assertThat(answer("select 42")).contains("42");
+            silent.getFirst().setSoTimeout(30_000);
+            assertThat(silent.getFirst().getInputStream().read()).isEqualTo(-1);
+        } finally {
+            for (var socket : silent) {
+                socket.close();
+            }
         }
     }
 

@@ -35,7 +35,7 @@ public final class Sessions implements Backends, AutoCloseable {
     private final Engine engine;
     private final CatalogStore catalog;
     private final int node;
-    private final int limit;
+    private final ConnectionSlots slots;
     private final NotificationBroadcast broadcast;
 
     /// Starts at random, so that process ids from before a restart are not reused at once.
@@ -58,7 +58,7 @@ public final class Sessions implements Backends, AutoCloseable {
     private final LsnTimeline written = new LsnTimeline();
 
     /// @param node the node's number in the cluster, 0 to 2047
-    /// @param limit the most sessions that may be open
+    /// @param limit see [ConnectionSlots]
     public Sessions(
             TransactionManager transactions,
             CatalogStore catalog,
@@ -70,7 +70,7 @@ public final class Sessions implements Backends, AutoCloseable {
         this.engine = engine;
         this.catalog = catalog;
         this.node = node;
-        this.limit = limit;
+        this.slots = new ConnectionSlots(limit);
         this.timer =
                 new ScheduledThreadPoolExecutor(
                         1, Thread.ofPlatform().name("sql-timer").daemon().factory());
@@ -89,10 +89,26 @@ public final class Sessions implements Backends, AutoCloseable {
     /// Opens a session for an authenticated user. Fails with 53300 if there are too many sessions,
     /// and with 3D000 if the database does not exist.
     public Session open(Login login, SessionClient client) {
-        if (open.size() >= limit && !client.isConsole() && countClients(_ -> true) >= limit) {
-            throw new SqlException(
-                    SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already");
-        }
+        return open(
+                login,
+                client,
+                client.isConsole() ? ConnectionSlots.Kind.INTERNAL : ConnectionSlots.Kind.CLIENT);
+    }
+
+    /// Returns the error for a user who is no superuser when only reserved connections are left.
+    public static SqlException slotsReserved() {
+        return new SqlException(
+                SqlState.TOO_MANY_CONNECTIONS,
+                "remaining connection slots are reserved for non-replication superuser"
+                        + " connections");
+    }
+
+    /// Like [#open], for a replication connection.
+    public Session openReplication(Login login, SessionClient client) {
+        return open(login, client, ConnectionSlots.Kind.REPLICATION);
+    }
+
+    Session open(Login login, SessionClient client, ConnectionSlots.Kind kind) {
         var now = currentCatalog();
         int role = login.role() != 0 ? login.role() : roleOf(login.user(), now);
         int oid = now.requireDatabase(login.database()).oid();
@@ -103,8 +119,16 @@ public final class Sessions implements Backends, AutoCloseable {
             int number = sequence.incrementAndGet() & ((1 << SEQUENCE_BITS) - 1);
             int processId = node << SEQUENCE_BITS | number;
             if (number != 0 && !open.containsKey(processId)) {
-                var session =
-                        new Session(new SessionContext(this, processId, login, role, oid, client));
+                slots.take(processId, kind, login.isSuperuser());
+                Session session;
+                try {
+                    session =
+                            new Session(
+                                    new SessionContext(this, processId, login, role, oid, client));
+                } catch (RuntimeException | Error e) {
+                    slots.release(processId);
+                    throw e;
+                }
                 open.put(processId, session);
                 session.context().counters.sessions.increment();
                 return session;
@@ -118,8 +142,8 @@ public final class Sessions implements Backends, AutoCloseable {
     public Session openInternal(SessionClient client, Map<String, String> settings) {
         var now = currentCatalog();
         var superuser = Objects.requireNonNull(now.role(BuiltInObjects.SUPERUSER));
-        var session =
-                open(new Login(superuser.name(), true, now.databases().getFirst().name()), client);
+        var login = new Login(superuser.name(), true, now.databases().getFirst().name());
+        var session = open(login, client, ConnectionSlots.Kind.INTERNAL);
         settings.forEach(session.settings()::setDefault);
         return session;
     }
@@ -137,10 +161,10 @@ public final class Sessions implements Backends, AutoCloseable {
         }
     }
 
-    /// Counts the open sessions that pass a test, without those of the console.
+    /// Counts the open sessions that pass a test, without those of the console and the node itself.
     long countClients(Predicate<Session> test) {
         return open.values().stream()
-                .filter(test.and(one -> !one.context().client.isConsole()))
+                .filter(test.and(one -> slots.isTakenBy(one.processId())))
                 .count();
     }
 
@@ -150,6 +174,7 @@ public final class Sessions implements Backends, AutoCloseable {
     }
 
     void forget(int processId) {
+        slots.release(processId);
         open.remove(processId);
     }
 
@@ -198,9 +223,9 @@ public final class Sessions implements Backends, AutoCloseable {
         return load;
     }
 
-    /// Returns the most sessions that may be open.
+    /// Returns `max_connections`.
     public int limit() {
-        return limit;
+        return slots.limit();
     }
 
     NotificationBroadcast broadcast() {
