@@ -10,14 +10,20 @@ import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.table.RowSampler;
 import dev.mainstay.sql.table.TableLayout;
+import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
-import java.util.List;
-import java.util.Objects;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 
 class AutoAnalyzeTest {
 
@@ -34,12 +40,13 @@ class AutoAnalyzeTest {
     private static final class Node {
 
         private final TextClient client = new TextClient();
+        private final TransactionManager transactions;
         private final Sessions sessions;
         private final Session session;
         private final AutoAnalyze analyze;
 
         Node(MemoryReplica replica, int number) {
-            var transactions = replica.newDatabase();
+            transactions = replica.newDatabase();
             var engine = new SqlEngine(transactions, new OneNodeCluster());
             var catalogs = new CatalogStore();
             sessions = new Sessions(transactions, catalogs, engine, number, 10);
@@ -108,6 +115,32 @@ class AutoAnalyzeTest {
         assertThat(leader.round()).isEqualTo("99|0|2|f");
         leader.ask("truncate t; insert into t values (1), (2); analyze t");
         assertThat(leader.round()).isEqualTo("2|0|2|f");
+    }
+
+    @Test
+    void aTableThatCannotBeRead_keepsNoOtherFromBeingAnalyzed() {
+        leader.ask("create table before as select generate_series(1, 100) i");
+        leader.ask("create table damaged as select generate_series(1, 100)::text i");
+        leader.ask("create table t as select generate_series(1, 100) i");
+        var damaged =
+                leader.sessions.currentCatalog().relations().stream()
+                        .filter(table -> table.name().equals("damaged"))
+                        .findFirst()
+                        .orElseThrow();
+        var writer = leader.transactions.begin(Isolation.READ_COMMITTED, false, 0);
+        writer.beginStatement(false);
+        var prefix = TableLayout.prefix(damaged.storage());
+        writer.put(
+                Arrays.copyOf(prefix, prefix.length + 8),
+                new byte[] {127, -1, -1, -1, -1, -1, -1, -1});
+        leader.transactions.commit(writer);
+        var failures = new ArrayList<String>();
+
+        leader.analyze.run((what, error) -> failures.add(what + " " + error.code()));
+
+        assertThat(failures).containsExactly("table postgres.public.damaged XX000");
+        assertThat(leader.ask("select count(last_autoanalyze) from pg_stat_user_tables"))
+                .startsWith("2");
     }
 
     @Test

@@ -33,6 +33,9 @@ final class PgConnection implements Runnable {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final long AUTHENTICATION_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+    /// A terminated session waits this long for a client that does not read.
+    private static final long ENDING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final Socket socket;
     private final PgPort port;
     private final Sessions sessions;
@@ -206,6 +209,9 @@ final class PgConnection implements Runnable {
         if (incoming == null || session == null || !writing.isLocked()) {
             checked = now;
             return;
+        }
+        if (isEnding && waiting.nanos() > ENDING_NANOS) {
+            close();
         }
         var stream = client.stream();
         if (stream != null && stream.isOpen()) {

@@ -149,7 +149,7 @@ public final class SqlServer implements AutoCloseable {
         var analyze = engine.autoAnalyze(sessions, catalogs);
         var upkeep = new SqlUpkeep(gateway, formats, transactions, cluster, sessions, analyze);
         var server = new SqlServer(gateway, asyncCommits, transactions, sessions, port, upkeep);
-        upkeep.addJobs(jobs, eventLog, dependencies.archiver);
+        upkeep.addJobs(jobs, eventLog, dependencies);
         jobs.everywhere("compare digests", digestCheck::runUpkeep).mayRunLong();
         server.addJobs(dependencies, leaderWait, eventLog, rules);
         return server;

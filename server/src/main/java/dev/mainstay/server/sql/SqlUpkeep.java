@@ -7,6 +7,7 @@ import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.HistoryLimits;
 import dev.mainstay.server.job.Jobs;
+import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.server.subscription.SubscriptionLauncher;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.server.transport.Halt;
@@ -80,13 +81,13 @@ final class SqlUpkeep implements AutoCloseable {
         indexUpgrade = new IndexUpgrade(transactions, sessions, new DiscardingClient());
     }
 
-    void addJobs(Jobs jobs, EventLog eventLog, Archiver archiver) {
+    void addJobs(Jobs jobs, EventLog eventLog, SqlServer.Dependencies node) {
         jobs.everywhere("raise format", this::raiseFormat);
         jobs.everywhere("sample position", cluster::samplePosition);
         jobs.everywhere("discard intents", transactions.store()::runUpkeep);
         jobs.everywhere("delay replay", this::delayReplay);
-        jobs.everywhere("watch sessions", sessions::runWatchdog);
-        jobs.everywhere("apply settings", () -> applySettings(archiver));
+        jobs.everywhere("watch sessions", () -> watchSessions(node.remoteSessions()));
+        jobs.everywhere("apply settings", () -> applySettings(node.archiver()));
         jobs.everywhere("launch subscriptions", subscriptions::runUpkeep);
         jobs.everywhere("analyze tables", this::analyzeTables).every(this::naptime).mayRunLong();
         jobs.onLeader("record events", withSql(() -> eventLog.recordChanges(settings())));
@@ -120,6 +121,15 @@ final class SqlUpkeep implements AutoCloseable {
         replay.resumeIfForced();
         long delay = cluster.isReplica() ? sessions.setting("recovery_min_apply_delay") : 0;
         replay.delay(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(delay));
+    }
+
+    private void watchSessions(RemoteSessionService remoteSessions) {
+        int evicted = sessions.evictSnapshots(gateway.isDiskFull(), System.nanoTime());
+        if (evicted > 0) {
+            LOG.warn("the disk is nearly full: the oldest snapshots are ended ({})", evicted);
+        }
+        remoteSessions.closeViewsOlderThan(sessions.snapshotAgeLimitNanos());
+        sessions.runWatchdog();
     }
 
     private void applySettings(Archiver archiver) {

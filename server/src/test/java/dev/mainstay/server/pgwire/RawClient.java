@@ -40,12 +40,16 @@ public final class RawClient implements AutoCloseable {
     private char type;
 
     public RawClient(int port, String database) throws IOException {
+        this(port, database, "postgres");
+    }
+
+    RawClient(int port, String database, String user) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(60_000);
         in = new DataInputStream(socket.getInputStream());
         out = new DataOutputStream(socket.getOutputStream());
         var body = new ByteArrayOutputStream();
-        for (var word : new String[] {"user", "postgres", "database", database, ""}) {
+        for (var word : new String[] {"user", user, "database", database, ""}) {
             text(body, word);
         }
         out.writeInt(body.size() + 8);

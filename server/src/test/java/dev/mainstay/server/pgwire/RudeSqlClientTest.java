@@ -203,13 +203,12 @@ class RudeSqlClientTest {
         try {
             idle.add(new RawClient(server.port(), "postgres"));
             idle.getFirst().run("Q create role pool login");
-            idle.getFirst().run("Q create database pool");
             Await.until("earlier sessions have ended", () -> sessions.all().size() == 1);
             while (idle.size() < LIMIT - 3) {
-                idle.add(new RawClient(server.port(), "pool"));
+                idle.add(new RawClient(server.port(), "postgres", "pool"));
                 assertThat(idle.getLast().greeting().toString()).doesNotContain("Error");
             }
-            try (var late = new RawClient(server.port(), "pool")) {
+            try (var late = new RawClient(server.port(), "postgres", "pool")) {
                 assertThat(late.greeting().toString())
                         .contains(
                                 "Error(FATAL 53300 remaining connection slots are reserved for"

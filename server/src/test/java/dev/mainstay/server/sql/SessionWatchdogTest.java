@@ -1,6 +1,7 @@
 package dev.mainstay.server.sql;
 
 import static dev.mainstay.server.pgwire.Clients.answer;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,13 +10,16 @@ import dev.mainstay.server.pgwire.Clients;
 import dev.mainstay.server.pgwire.DevServer;
 import dev.mainstay.server.pgwire.PgPort;
 import dev.mainstay.sql.session.Sessions;
-import java.io.IOException;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.util.concurrent.FutureTask;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.FutureTask;
 
 /// The session watchdog: it releases snapshots that are too old, and ends sessions whose role was
 /// dropped.
@@ -134,6 +138,88 @@ class SessionWatchdogTest {
     }
 
     @Test
+    void aStatementThatWrites_mayReadPastTheLimit_beforeItsFirstWrite() throws Exception {
+        var slow = "(SELECT count(pg_advisory_xact_lock_shared(7)) FROM t)";
+        answer(other, "CREATE MATERIALIZED VIEW m AS SELECT " + slow + " n");
+        answer(other, "CREATE UNIQUE INDEX ON m (n)");
+        assertThat(answer(session, "CREATE TEMP TABLE own (a int)")).isEmpty();
+        for (var write :
+                List.of(
+                        "INSERT INTO t SELECT 1000 + " + slow,
+                        "INSERT INTO own SELECT " + slow,
+                        "DELETE FROM t WHERE a = " + slow,
+                        "WITH w AS (UPDATE t SET a = -1 WHERE a = 1 + 0 * " + slow + ") SELECT ''",
+                        "DO $$ BEGIN INSERT INTO t SELECT 2000 + " + slow + "; END $$",
+                        "REFRESH MATERIALIZED VIEW CONCURRENTLY m")) {
+            answer(other, "SELECT pg_advisory_lock(7)");
+            var running = new FutureTask<>(() -> answer(session, write));
+            Thread.startVirtualThread(running);
+            Await.until(
+                    "it waits",
+                    () -> sessions.all().stream().anyMatch(one -> one.waitsFor() != null));
+            Thread.sleep(5);
+            sessions.runWatchdog();
+            answer(other, "SELECT pg_advisory_unlock(7)");
+
+            assertThat(running.get()).as(write).isEmpty();
+        }
+    }
+
+    /// Runs the watchdog as if the disk were short, so many seconds from now.
+    private void runShort(int seconds) {
+        var _ = sessions.evictSnapshots(true, System.nanoTime() + seconds * 1_000_000_000L);
+        sessions.runWatchdog();
+    }
+
+    private void takeSnapshot(Connection of) throws Exception {
+        answer(of, "RESET ha.max_snapshot_age");
+        answer(of, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+        answer(of, "SELECT count(*) FROM t");
+        growOld();
+    }
+
+    @Test
+    void aShortDisk_endsTheOldestSnapshotFirst_ifThatCanFreeSpace() throws Exception {
+        try (var younger = Clients.connect(server)) {
+            takeSnapshot(session);
+            takeSnapshot(younger);
+            runShort(20);
+            assertThat(answer(session, "SELECT count(*) FROM t")).isEqualTo("100");
+
+            answer(other, "DELETE FROM t");
+            growOld();
+            runShort(40);
+            growOld();
+            assertThat(answer(session, "SELECT count(*) FROM t")).isEqualTo(TOO_OLD);
+            assertThat(answer(younger, "SELECT count(*) FROM t")).isEqualTo("100");
+
+            runShort(60);
+            growOld();
+            assertThat(answer(younger, "SELECT count(*) FROM t")).isEqualTo(TOO_OLD);
+        }
+    }
+
+    @Test
+    void aShortDisk_terminatesASession_thatDoesNotGiveItsSnapshotUp() throws Exception {
+        takeSnapshot(session);
+        answer(session, "INSERT INTO t VALUES (0)");
+        var query = new FutureTask<>(() -> answer(session, "SELECT pg_sleep(600)"));
+        Thread.startVirtualThread(query);
+        Await.until(
+                "it runs",
+                () -> sessions.all().stream().anyMatch(one -> one.query().contains("pg_sleep")));
+        answer(other, "DELETE FROM t WHERE a = 1");
+        growOld();
+
+        for (int step = 1; step <= 4; step++) {
+            assertThat(query).isNotDone();
+            runShort(20 * step);
+        }
+
+        assertThat(query.get()).startsWith("72000 terminating connection");
+    }
+
+    @Test
     void aState_isKeptUntilTooMuchIsWrittenBehindIt() throws Exception {
         answer(session, "SET ha.max_snapshot_age = 0");
         answer(session, "SET ha.snapshot_space_limit = '100kB'");
@@ -156,8 +242,9 @@ class SessionWatchdogTest {
     }
 
     @Test
-    void withoutALimit_aStateIsKept() throws Exception {
-        answer(session, "SET ha.max_snapshot_age = 0");
+    void byDefault_aStateIsKept() throws Exception {
+        answer(session, "RESET ha.max_snapshot_age");
+        assertThat(answer(session, "SHOW ha.max_snapshot_age")).isEqualTo("0");
         answer(session, "BEGIN ISOLATION LEVEL REPEATABLE READ");
         answer(session, "SELECT count(*) FROM t");
         answer(other, "DELETE FROM t");

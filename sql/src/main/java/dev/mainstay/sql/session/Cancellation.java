@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.SnapshotTooOld;
+
 import org.jspecify.annotations.Nullable;
 
 /// Whether the running statement must be cancelled, and why. Any thread requests a cancellation,
@@ -18,6 +19,7 @@ final class Cancellation {
 
     private volatile boolean isRunning;
     private volatile long begunNanos;
+    private volatile boolean isWriting;
     private volatile @Nullable String reason;
 
     Cancellation(Runnable wake) {
@@ -27,6 +29,7 @@ final class Cancellation {
     synchronized void begin() {
         end();
         reason = null;
+        isWriting = false;
         begunNanos = System.nanoTime();
         isRunning = true;
     }
@@ -34,6 +37,17 @@ final class Cancellation {
     /// Returns the time since the last statement began.
     long ageNanos() {
         return System.nanoTime() - begunNanos;
+    }
+
+    /// Notes that the statement, or one that it has called, is of a kind that writes. It may read
+    /// for hours before its first write.
+    void noteWriting() {
+        isWriting = true;
+    }
+
+    /// Whether the last statement writes. That includes the commit that follows it at a Sync.
+    boolean isWriting() {
+        return isWriting;
     }
 
     synchronized void end() {

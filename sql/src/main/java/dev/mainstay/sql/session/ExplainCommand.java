@@ -5,10 +5,12 @@ import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Executes EXPLAIN. The text format returns one row per line, and the other formats a single row.
 final class ExplainCommand {
@@ -62,6 +64,7 @@ final class ExplainCommand {
                             ? compiled.source().statement()
                             : statement.query();
             context.block.checkWritable(CommandTag.of(query));
+            context.cancellation.noteWriting();
         }
         var rows = new ArrayList<@Nullable Object[]>();
         for (var line : context.engine().explain(statement, prepared, arguments, context.work())) {

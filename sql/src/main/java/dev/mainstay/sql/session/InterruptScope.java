@@ -9,12 +9,14 @@ import dev.mainstay.sql.memory.HeapUser;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.spill.TempFileQuota;
 import dev.mainstay.sql.type.PgType;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Runs the work for a client's message so that any [Interrupts#check] can abort it: for a cancel
 /// request, for `statement_timeout`, or because the node needs its memory. Used by the session's
@@ -30,6 +32,9 @@ final class InterruptScope implements HeapUser.Owner {
 
     /// Objects that the running statement references only from its stack; see [#hold].
     private final List<Object> held = new ArrayList<>();
+
+    /// Volatile: written by the watchdog before it terminates the session.
+    private volatile boolean hasOverdueSnapshot;
 
     InterruptScope(SessionContext context) {
         this.context = context;
@@ -127,7 +132,18 @@ final class InterruptScope implements HeapUser.Owner {
                 : context.cancellation.explain(error);
     }
 
+    /// Any thread.
+    void noteOverdueSnapshot() {
+        hasOverdueSnapshot = true;
+    }
+
     @Nullable SqlException eviction() {
+        if (hasOverdueSnapshot) {
+            return new SqlException(
+                    SqlState.SNAPSHOT_TOO_OLD,
+                    "terminating connection because its snapshot keeps a full disk from freeing"
+                            + " space");
+        }
         if (context.inbox.isOverflowed()) {
             return new SqlException(
                     SqlState.OUT_OF_MEMORY,

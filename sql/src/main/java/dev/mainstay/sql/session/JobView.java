@@ -2,7 +2,6 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.JobStatus;
 
 import org.jspecify.annotations.Nullable;
@@ -14,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -72,10 +72,10 @@ public final class JobView {
 
     /// Returns a sentence for each job of these members that needs attention. Every role may read
     /// the sentences.
-    static List<String> problems(Cluster cluster, List<String> members) {
+    static List<String> problems(List<String> members, BiFunction<String, byte[], byte[]> ask) {
         var problems = new ArrayList<String>();
         for (var member : members) {
-            for (var job : rowsOf(cluster, member)) {
+            for (var job : rowsOf(member, ask)) {
                 if (Boolean.TRUE.equals(job.get("needs_attention"))) {
                     problems.add(
                             "the job \"%s\" is %s on %s: see ha.jobs"
@@ -86,9 +86,10 @@ public final class JobView {
         return problems;
     }
 
-    private static List<Map<String, @Nullable Object>> rowsOf(Cluster cluster, String member) {
+    private static List<Map<String, @Nullable Object>> rowsOf(
+            String member, BiFunction<String, byte[], byte[]> ask) {
         try {
-            var answer = cluster.askSessions(member, REQUEST_BYTES);
+            var answer = ask.apply(member, REQUEST_BYTES);
             return answer.length == 0 ? List.of() : MemberRows.decode(answer);
         } catch (SqlException e) {
             if (e.state() != SqlState.UNDEFINED_OBJECT) {

@@ -1,6 +1,8 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.memory.Containment;
 import dev.mainstay.statemachine.feed.CompactedException;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.feed.FeedCursor;
@@ -67,7 +69,17 @@ final class NotificationBroadcast implements Feed.Listener, AutoCloseable {
     @Override
     public void published(long newestRevision) {
         if (cursor != null && isDue.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("sql-broadcast").start(this::deliver);
+            Thread.ofVirtual().name("sql-broadcast").start(this::deliverContained);
+        }
+    }
+
+    /// Delivers outside any session. After a failure some notifications are lost, and listeners
+    /// must not believe that they have received everything.
+    private void deliverContained() {
+        try {
+            Containment.run(this::deliver);
+        } catch (SqlException _) {
+            hub.terminateListeners();
         }
     }
 

@@ -38,6 +38,16 @@ final class NotificationHub {
         }
     }
 
+    void terminateListeners() {
+        monitor.lock();
+        try {
+            listeners.keySet().forEach(NotificationQueue::overflow);
+            listeners.clear();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
     boolean isEmpty() {
         monitor.lock();
         try {

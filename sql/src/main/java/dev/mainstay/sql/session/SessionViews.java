@@ -84,7 +84,7 @@ final class SessionViews implements ServerRows {
 
     @Override
     public List<String> jobProblems(List<String> members) {
-        return JobView.problems(context.env.engine().cluster(), members);
+        return JobView.problems(members, context.env.engine().cluster()::askSessions);
     }
 
     private Map<String, @Nullable Object> archiver() {

@@ -13,6 +13,7 @@ import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.TransactionManager;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,7 @@ public final class Sessions implements Backends, AutoCloseable {
     final Map<Integer, SubscriptionSession> subscriptions = new ConcurrentHashMap<>();
 
     private final LsnTimeline written = new LsnTimeline();
+    final SnapshotEviction eviction = new SnapshotEviction();
 
     /// @param node the node's number in the cluster, 0 to 2047
     /// @param limit see [ConnectionSlots]
@@ -249,13 +251,34 @@ public final class Sessions implements Backends, AutoCloseable {
     /// Runs the [SessionWatchdog] on all sessions. Called periodically, by one thread that may
     /// block.
     public void runWatchdog() {
+        written.add(System.nanoTime(), transactions.store().lsn());
         var present = List.copyOf(open.values());
         if (!present.isEmpty()) {
             var now = currentCatalog();
-            written.add(System.nanoTime(), transactions.store().lsn());
             present.forEach(session -> session.runWatchdog(now));
             forgetDroppedDatabases();
         }
+    }
+
+    /// Chooses the snapshots that [#runWatchdog] ends to free disk space, and returns how many it
+    /// has added. Called by the same thread.
+    ///
+    /// @param now by [System#nanoTime]
+    public int evictSnapshots(boolean isDiskShort, long now) {
+        var taken = new ArrayList<Long>();
+        for (var session : open.values()) {
+            long age =
+                    new SessionWatchdog(session.context()).snapshotAgeNanos(session.replication());
+            if (age > 0) {
+                taken.add(System.nanoTime() - age);
+            }
+        }
+        return eviction.step(isDiskShort, taken, written.ageNanos(0, now), now);
+    }
+
+    /// Returns the age beyond which [#evictSnapshots] lets no snapshot stay, or [Long#MAX_VALUE].
+    public long snapshotAgeLimitNanos() {
+        return eviction.limitNanos();
     }
 
     /// Frees what this node keeps for databases that are gone. A database that is created meanwhile

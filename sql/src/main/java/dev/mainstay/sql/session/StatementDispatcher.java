@@ -57,6 +57,9 @@ final class StatementDispatcher {
     }
 
     RunningStatement start(CompiledStatement compiled, @Nullable Object[] arguments) {
+        if (writes(compiled)) {
+            context.cancellation.noteWriting();
+        }
         return switch (compiled.source().statement()) {
             case PreparableStmt statement when compiled.isPlanned() ->
                     query(compiled, statement, arguments);
@@ -80,6 +83,25 @@ final class StatementDispatcher {
         };
     }
 
+    /// Whether a statement writes by itself. What it calls or executes is started separately.
+    private static boolean writes(CompiledStatement compiled) {
+        return switch (compiled.source().statement()) {
+            case PreparableStmt.SelectStmt _, PreparableStmt.CallStmt _ ->
+                    !compiled.isPlanned() || !planOf(compiled).isReadOnly();
+            case SessionStmt.CopyStmt copying ->
+                    copying.isFrom()
+                            || !(copying.query() == null
+                                    || copying.query() instanceof PreparableStmt.SelectStmt);
+            case SessionStmt.TransactionStmt _,
+                    SessionStmt.VacuumStmt _,
+                    SessionStmt.ReindexStmt _,
+                    SessionStmt.ClusterStmt _ ->
+                    true;
+            case SessionStmt _, ObjectStmt.DoStmt _ -> false;
+            default -> true;
+        };
+    }
+
     /// Returns a portal's statement, and starts it first if Bind has not.
     ///
     /// @param isCurrent whether the portal was compiled for the current statement
@@ -96,6 +118,8 @@ final class StatementDispatcher {
                             isStale ? context.compiler.refresh(compiled) : compiled,
                             portal.arguments);
             portal.start(running);
+        } else if (writes(portal.compiled)) {
+            context.cancellation.noteWriting();
         }
         return running;
     }

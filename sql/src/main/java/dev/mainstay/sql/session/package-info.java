@@ -24,7 +24,7 @@
 /// - Subscriptions: [SubscriptionSession], [SubscriptionChanges], [SubscriptionClient],
 ///   [SubscriptionStatus], [SubscriptionSignals].
 /// - Interrupts: [Cancellation], [InterruptScope], [SessionSignals], [SessionWatchdog],
-///   [LsnTimeline].
+///   [SnapshotEviction], [LsnTimeline].
 /// - Monitoring: [SessionViews], [ProgressViews], [LockView], [SessionActivity], [StatementTimes],
 ///   [DatabaseCounters], [CopyProgress], [MemberRows], [AuditedChange].
 @NullMarked

@@ -3,7 +3,7 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// The error of a query whose snapshot has exceeded its age or space limit.
+/// The error of a query whose snapshot was ended to free disk space, or by its age or space limit.
 public final class SnapshotTooOld {
 
     public static final String MESSAGE = "snapshot too old";
@@ -13,8 +13,8 @@ public final class SnapshotTooOld {
     public static SqlException error() {
         return new SqlException(SqlState.SNAPSHOT_TOO_OLD, MESSAGE)
                 .withDetail(
-                        "The transaction has kept its state beyond ha.max_snapshot_age or"
-                                + " ha.snapshot_space_limit.")
-                .withHint("With both at 0 it is kept for ever.");
+                        "The snapshot was ended because the node's disk is nearly full, or because"
+                            + " it has exceeded ha.max_snapshot_age or ha.snapshot_space_limit.")
+                .withHint("With free disk space and both settings at 0, a snapshot has no limit.");
     }
 }

@@ -54,12 +54,13 @@ final class RemoteNode implements StreamObserver<byte[]> {
     RemoteNode(
             long group,
             Service service,
+            RemoteNodeViews views,
             ServerCallStreamObserver<byte[]> stream,
             Executor eventLoop) {
         this.group = group;
         this.service = service;
         locks = new RemoteNodeLocks(service);
-        views = new RemoteNodeViews(service.views(), service.exported());
+        this.views = views;
         this.stream = stream;
         this.eventLoop = eventLoop;
         this.responses =

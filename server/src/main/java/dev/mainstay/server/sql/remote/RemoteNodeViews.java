@@ -11,11 +11,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// The views on this node that another node reads through [RemoteView]. Each stays open until the
-/// other node closes it or disconnects. Any thread.
+/// other node closes it or disconnects, or this node's disk runs short. Any thread.
 final class RemoteNodeViews {
 
     /// The kinds of request that [RemoteView] sends.
@@ -31,15 +32,20 @@ final class RemoteNodeViews {
 
     private final Supplier<ReadView> states;
     private final Function<String, @Nullable ReadView> exported;
+    private final Consumer<RemoteNodeViews> onEnd;
     private final Map<Long, Held> open = new ConcurrentHashMap<>();
 
     /// Volatile: set when the other node is gone.
     private volatile boolean isOver;
 
     /// @param use held during a read, so that the view is not closed meanwhile
-    private record Held(ReadView view, ReentrantLock use) {}
+    private record Held(ReadView view, ReentrantLock use, long openedNanos) {}
 
-    RemoteNodeViews(Supplier<ReadView> states, Function<String, @Nullable ReadView> exported) {
+    RemoteNodeViews(
+            Supplier<ReadView> states,
+            Function<String, @Nullable ReadView> exported,
+            Consumer<RemoteNodeViews> onEnd) {
+        this.onEnd = onEnd;
         this.exported = exported;
         this.states = states;
     }
@@ -78,7 +84,7 @@ final class RemoteNodeViews {
 
     private byte[] open(long name, ReadView view) {
         var at = view.position();
-        open.put(name, new Held(view, new ReentrantLock()));
+        open.put(name, new Held(view, new ReentrantLock(), System.nanoTime()));
         if (isOver) {
             close(name);
         }
@@ -130,9 +136,19 @@ final class RemoteNodeViews {
         }
     }
 
+    void closeOlderThan(long ageNanos) {
+        long now = System.nanoTime();
+        open.forEach((name, held) -> {
+            if (now - held.openedNanos > ageNanos) {
+                close(name);
+            }
+        });
+    }
+
     /// Closes all views, because the other node is gone.
     void closeAll() {
         isOver = true;
         open.keySet().forEach(this::close);
+        onEnd.accept(this);
     }
 }

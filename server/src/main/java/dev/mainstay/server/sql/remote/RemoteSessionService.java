@@ -2,18 +2,23 @@ package dev.mainstay.server.sql.remote;
 
 import dev.mainstay.sql.txn.LeaderLocks;
 import dev.mainstay.statemachine.mvcc.ReadView;
+
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// The gRPC service that serves the SQL sessions of other nodes, with one [RemoteNode] for each
 /// stream. Runs on the event loop; work that may block runs on virtual threads.
@@ -41,6 +46,7 @@ public final class RemoteSessionService {
 
     private final long group;
     private final Executor eventLoop;
+    private final Set<RemoteNodeViews> views = ConcurrentHashMap.newKeySet();
 
     /// Volatile: set once, when SQL has started.
     private volatile @Nullable Service service;
@@ -52,6 +58,12 @@ public final class RemoteSessionService {
 
     public void open(Service service) {
         this.service = service;
+    }
+
+    /// Closes old views that other nodes read here, since they keep this node's disk from freeing
+    /// space. May block.
+    public void closeViewsOlderThan(long ageNanos) {
+        views.forEach(ofNode -> ofNode.closeOlderThan(ageNanos));
     }
 
     public ServerServiceDefinition definition() {
@@ -69,7 +81,9 @@ public final class RemoteSessionService {
             stream.onError(Status.UNAVAILABLE.withDescription("starts").asRuntimeException());
             return new Ended();
         }
-        return new RemoteNode(group, present, stream, eventLoop);
+        var opened = new RemoteNodeViews(present.views(), present.exported(), views::remove);
+        views.add(opened);
+        return new RemoteNode(group, present, opened, stream, eventLoop);
     }
 
     private static final class Ended implements StreamObserver<byte[]> {
