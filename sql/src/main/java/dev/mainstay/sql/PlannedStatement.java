@@ -13,10 +13,11 @@ import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.ReadProof;
-import java.util.ArrayList;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// An analyzed and planned statement, like PostgreSQL's `PlannedStmt`.
 ///
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param query the analyzed statement, kept for custom plans if it has parameters
 /// @param isSensitive whether the parameters' values may lead to a much better plan
 /// @param accesses the table accesses whose privileges are checked at each execution
+/// @param partitionLocks further locks that depend on the arguments, or null
 /// @param schemas the schemas that it names, on which the user needs USAGE
 /// @param routines the inlined functions, on which the user needs EXECUTE
 /// @param policies decides for which roles the plan is right
@@ -39,6 +41,7 @@ record PlannedStatement(
         List<ResultColumn> columns,
         List<TableUse> accesses,
         StatementLocks locks,
+        @Nullable PartitionLocks partitionLocks,
         List<Integer> schemas,
         List<Integer> routines,
         ReadProof proof,
@@ -59,6 +62,7 @@ record PlannedStatement(
             SqlException failure,
             List<Integer> parameterTypes,
             List<ResultColumn> columns,
+            StatementLocks locks,
             PolicyChoices policies,
             long epoch) {
         var plan =
@@ -72,7 +76,8 @@ record PlannedStatement(
                 parameterTypes,
                 columns,
                 List.of(),
-                StatementLocks.NONE,
+                locks,
+                null,
                 List.of(),
                 List.of(),
                 ReadProof.FIRST,
@@ -127,22 +132,6 @@ record PlannedStatement(
         if (failure != null) {
             throw failure;
         }
-    }
-
-    /// Returns the plan steps that write rows.
-    List<Plan.Modify> writing() {
-        if (plan.subPlans().isEmpty()) {
-            return plan.root() instanceof Plan.Modify modify ? List.of(modify) : List.of();
-        }
-        var steps = new ArrayList<Plan.Modify>();
-        var plans = new ArrayList<>(plan.subPlans());
-        plans.add(plan.root());
-        for (var part : plans) {
-            if (part instanceof Plan.Modify modify) {
-                steps.add(modify);
-            }
-        }
-        return steps;
     }
 
     Plan.Statement usablePlan() {

@@ -17,6 +17,9 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.routine.SqlFunctionInliner;
 import dev.mainstay.sql.type.PgArray;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -24,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Gives the planner a session's catalog, statistics and settings, and folds constants for it.
 final class SessionPlanContext implements PlanContext {
@@ -43,6 +45,9 @@ final class SessionPlanContext implements PlanContext {
 
     /// The partitions and inheritance children to lock. They need no privileges.
     final List<TableUse> children = new ArrayList<>(0);
+
+    /// The lock modes of the partitions for [PartitionLocks].
+    final Map<Integer, Integer> prunable = new HashMap<>(0);
 
     /// The statistics by table. Every estimate needs them, and asking the store for a table's size
     /// is slow.
@@ -97,6 +102,14 @@ final class SessionPlanContext implements PlanContext {
     @Override
     public void noteChild(int relation, TableUse.Purpose purpose) {
         children.add(new TableUse(relation, 0, purpose, "", Set.of(), Set.of()));
+    }
+
+    @Override
+    public void notePrunableChild(int relation, TableUse.Purpose purpose) {
+        // A reader needs only its snapshot, and locks a partition when it opens the scan.
+        if (purpose != TableUse.Purpose.READ) {
+            prunable.merge(relation, StatementLocks.mode(purpose), Math::max);
+        }
     }
 
     boolean hasSkewedColumn() {

@@ -230,15 +230,7 @@ public final class SqlEngine implements Engine {
 
     @Override
     public boolean lockTables(Prepared prepared, boolean mayReadOld, StatementContext work) {
-        if (!((PlannedStatement) prepared).locks().take(work.transaction(), mayReadOld)) {
-            return false;
-        }
-        for (var step : ((PlannedStatement) prepared).writing()) {
-            if (!StoredTables.lockTables(step, work.transaction(), work.env().catalog())) {
-                return false;
-            }
-        }
-        return true;
+        return ((PlannedStatement) prepared).locks().take(work.transaction(), mayReadOld);
     }
 
     @Override

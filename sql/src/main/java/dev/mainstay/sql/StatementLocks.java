@@ -1,12 +1,13 @@
 package dev.mainstay.sql;
 
+import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.query.TableUse;
-import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,12 +41,29 @@ record StatementLocks(List<Lock> locks) {
                         Stream.concat(locks.stream(), later.locks.stream()).distinct().toList());
     }
 
-    static StatementLocks forReading(Collection<Integer> relations, CatalogView catalog) {
-        return new StatementLocks(
-                relations.stream()
-                        .filter(oid -> isShared(oid, catalog))
-                        .map(oid -> new Lock(oid, TableLockMode.ACCESS_SHARE))
-                        .toList());
+    /// Lists the locks of a statement whose analysis has failed after it named these relations.
+    static StatementLocks ofNamed(
+            PreparableStmt statement, Collection<Integer> relations, CatalogView catalog) {
+        var written =
+                switch (statement) {
+                    case PreparableStmt.InsertStmt insert -> insert.relation().relname();
+                    case PreparableStmt.UpdateStmt update -> update.relation().relname();
+                    case PreparableStmt.DeleteStmt delete -> delete.relation().relname();
+                    case PreparableStmt.MergeStmt merge -> merge.relation().relname();
+                    default -> null;
+                };
+        var locks = new ArrayList<Lock>();
+        for (int oid : relations) {
+            var relation = catalog.relation(oid);
+            if (relation != null && isShared(oid, catalog)) {
+                boolean isWritten = relation.name().equals(written);
+                locks.add(
+                        new Lock(
+                                oid,
+                                mode(isWritten ? TableUse.Purpose.WRITE : TableUse.Purpose.READ)));
+            }
+        }
+        return new StatementLocks(locks);
     }
 
     private static boolean isShared(int oid, CatalogView catalog) {
@@ -55,7 +73,7 @@ record StatementLocks(List<Lock> locks) {
                 && relation.session() == 0;
     }
 
-    private static int mode(TableUse.Purpose purpose) {
+    static int mode(TableUse.Purpose purpose) {
         return switch (purpose) {
             case READ -> TableLockMode.ACCESS_SHARE;
             case LOCK_ROWS -> TableLockMode.ROW_SHARE;
@@ -68,23 +86,11 @@ record StatementLocks(List<Lock> locks) {
     /// @param mayReadOld whether to ignore such a change of a table that is only read
     boolean take(Transaction transaction, boolean mayReadOld) {
         var tables = transaction.tables();
-        // With a fixed snapshot the session compares the plan with the newest catalog afterwards.
-        boolean isReplanned = mayReadOld && transaction.isolation() == Isolation.REPEATABLE_READ;
         for (var lock : locks) {
             boolean isCurrent =
                     lock.mode == TableLockMode.ACCESS_SHARE
                             ? tables.lockForReading(lock.relation) || mayReadOld
-                            : tables.use(lock.relation, lock.mode)
-                                    || (isReplanned
-                                            && tables.accept(
-                                                    lock.relation,
-                                                    lock.mode,
-                                                    (seen, newest) ->
-                                                            NewestCatalog.isWritable(
-                                                                    transaction.descriptorKey(
-                                                                            lock.relation),
-                                                                    seen,
-                                                                    newest)));
+                            : tables.lockForRows(lock.relation, lock.mode);
             if (!isCurrent) {
                 return false;
             }

@@ -8,6 +8,8 @@ import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.plan.ParameterSensitivity;
@@ -22,12 +24,14 @@ import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.setting.AsOfSetting;
 import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.type.PgType;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Analyzes and plans statements, and chooses between the generic plan and a custom plan for each
 /// run, like PostgreSQL's `GetCachedPlan`. Thread-safe.
@@ -75,24 +79,29 @@ final class StatementPlanner {
             query = analyzer.analyze(statement);
         } catch (SqlException e) {
             // Waits for running DDL, which may be about to add the missing object.
-            var _ = StatementLocks.forReading(named, catalog).take(work.transaction(), true);
+            if (work.transaction().tables().locksReads()) {
+                var _ =
+                        StatementLocks.ofNamed(statement, named, catalog)
+                                .take(work.transaction(), true);
+            }
             throw e;
         }
         if (source.isCursor()) {
             query.isCursor = true;
             query.fractionWanted = Double.parseDouble(work.env().setting("cursor_tuple_fraction"));
         }
-        var again = past.isUsed() ? new PlannedStatement.Analysis(source, variables) : null;
-        return plan(statement, query, analyzer.parameterTypes(), schemas, work.env(), again);
+        var again = new PlannedStatement.Analysis(source, variables);
+        return plan(again, query, analyzer.parameterTypes(), schemas, work.env(), past.isUsed());
     }
 
     private PlannedStatement plan(
-            PreparableStmt statement,
+            PlannedStatement.Analysis analysis,
             Query query,
             List<Integer> parameterTypes,
             Set<Integer> schemas,
             Env env,
-            PlannedStatement.@Nullable Analysis past) {
+            boolean readsPast) {
+        var statement = (PreparableStmt) analysis.source().statement();
         var catalog = env.catalog();
         var columns = columns(query, catalog);
         var accesses = new ArrayList<>(AccessControl.accesses(query, catalog));
@@ -122,13 +131,16 @@ final class StatementPlanner {
                     List.copyOf(accesses),
                     StatementLocks.of(accesses, catalog)
                             .and(StatementLocks.of(context.children, catalog)),
+                    context.prunable.isEmpty()
+                            ? null
+                            : new PartitionLocks(context.prunable, analysis),
                     List.copyOf(schemas),
                     List.copyOf(inliner.routines()),
                     StrictReadExemptions.needed(statement, query, plan, catalog),
                     policies.choices(),
                     System.nanoTime(),
                     System.nanoTime() - start,
-                    past);
+                    readsPast ? analysis : null);
         } catch (SqlException e) {
             // An interrupt must not be cached as the statement's plan.
             if (e.isInterrupt()) {
@@ -136,7 +148,13 @@ final class StatementPlanner {
             }
             // An error such as 1/0, which PostgreSQL reports only at Bind.
             return PlannedStatement.failed(
-                    query.command, e, parameterTypes, columns, policies.choices(), catalog.epoch());
+                    query.command,
+                    e,
+                    parameterTypes,
+                    columns,
+                    StatementLocks.of(accesses, catalog),
+                    policies.choices(),
+                    catalog.epoch());
         }
     }
 
@@ -173,8 +191,46 @@ final class StatementPlanner {
         return type;
     }
 
-    /// Checks the current user's privileges, and returns the plan for a run with these arguments.
+    /// Returns the plan for a run with these arguments, whose partitions are locked.
     Plan.Statement planToRun(
+            PlannedStatement described, @Nullable Object[] arguments, StatementContext work) {
+        var planned = described;
+        while (true) {
+            var plan = checkedPlan(planned, arguments, work);
+            var locks = planned.partitionLocks();
+            if (locks == null) {
+                return plan;
+            }
+            var memory = StatementMemory.of(String.valueOf(work.env().setting("work_mem")));
+            try (var run =
+                    new Execution(work.env(), work.transaction(), tables, arguments, memory)) {
+                if (locks.take(plan, run)) {
+                    return plan;
+                }
+            }
+            planned = planAgain(described, locks.statement(), work);
+        }
+    }
+
+    /// Plans and locks a statement anew, because DDL has changed the catalog since its Bind.
+    private PlannedStatement planAgain(
+            PlannedStatement described, PlannedStatement.Analysis again, StatementContext work) {
+        while (true) {
+            var planned = plan(again.source(), described.parameterTypes(), again.variables(), work);
+            if (!ResultColumn.haveSameShape(described.columns(), planned.columns())) {
+                throw new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED, "cached plan must not change result type");
+            }
+            if (planned.locks().take(work.transaction(), true)) {
+                return planned;
+            }
+            work.transaction().tables().replaceView();
+            work.env().overrideCatalog(work.env().newestCatalog());
+        }
+    }
+
+    /// Checks the current user's privileges, and chooses between the generic and a custom plan.
+    private Plan.Statement checkedPlan(
             PlannedStatement described, @Nullable Object[] arguments, StatementContext work) {
         var planned = atItsPoints(described, arguments, work);
         var env = work.env();

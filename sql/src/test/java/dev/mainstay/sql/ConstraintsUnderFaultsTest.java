@@ -8,6 +8,11 @@ import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -16,9 +21,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 /// Keys hold whatever sessions of two nodes do at the same time, and whenever their locks are lost.
 class ConstraintsUnderFaultsTest {
@@ -206,7 +208,7 @@ class ConstraintsUnderFaultsTest {
         here.ask("begin isolation level repeatable read; select from parent");
         there.ask("truncate child; insert into child values (1, 1)");
 
-        assertThat(here.ask("delete from parent where id = 1")).startsWith("! 40001");
+        assertThat(here.ask("delete from parent where id = 1")).startsWith("! 23503");
     }
 
     @Test

@@ -13,11 +13,13 @@ import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.OnConflict;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Analyzes ON CONFLICT: finds the candidate arbiter indexes, and analyzes DO UPDATE.
 final class OnConflictAnalyzer {
@@ -135,11 +137,12 @@ final class OnConflictAnalyzer {
                                 ExpressionKind.INDEX_PREDICATE,
                                 "WHERE");
         var found = new ArrayList<Integer>();
-        for (var index : relation.indexes()) {
+        // An arbiter may be newer than a fixed snapshot, and so useless for queries.
+        var stored = scope.analysis.catalog.ofWriters().relation(relation.oid());
+        for (var index : (stored == null ? relation : stored).indexes()) {
             if (index.isUnique()
                     && index.isReady()
-                    && (scope.analysis.catalog.isValidForWriters(index)
-                            || isOfConstraint(relation, index))
+                    && (index.isValid() || isOfConstraint(relation, index))
                     && hasCollations(scope, relation, index, infer.indexElems())
                     && plainColumns(scope, relation, index).equals(Set.copyOf(columns))) {
                 found.add(index.oid());

@@ -5,12 +5,14 @@ import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// An immutable catalog state in memory, in the role of PostgreSQL's relcache and syscache. All
 /// sessions share the contents; each session's instance adds its search path.
@@ -94,7 +96,7 @@ public final class CatalogSnapshot implements CatalogView {
 
     /// Returns this catalog for a transaction whose snapshot has the older catalog `seen`.
     ///
-    /// @param newest the committed catalog from which this one was adjusted
+    /// @param newest the catalog from which this one was adjusted
     CatalogSnapshot over(CatalogSnapshot seen, CatalogSnapshot newest) {
         return new CatalogSnapshot(
                 database,
@@ -140,10 +142,10 @@ public final class CatalogSnapshot implements CatalogView {
     }
 
     @Override
-    public boolean isValidForWriters(Relation.Index index) {
-        var table = sources == null ? null : sources.newest.tableOfIndex(index.oid());
-        var newest = table == null ? null : table.index(index.oid());
-        return index.isValid() || (newest != null && newest.isValid());
+    public CatalogSnapshot ofWriters() {
+        return sources == null
+                ? this
+                : sources.newest.withSearchPath(searchPath, creationNamespace);
     }
 
     /// Returns the same catalog with another [CatalogView#searchPath].

@@ -7,13 +7,15 @@ import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// The catalog as one statement sees it: what was committed before its snapshot, plus its own
 /// transaction's changes. Look-ups take case-folded names, and return null for what does not exist.
@@ -69,10 +71,6 @@ public interface CatalogView {
     /// Returns the table of the index with this name, or null. Indexes and tables share one
     /// namespace.
     @Nullable Relation tableOfIndex(int namespace, String index);
-
-    /// Returns whether an index has the entries of all newest rows. Queries may be unable to use
-    /// such an index, because it is newer than their fixed snapshot.
-    boolean isValidForWriters(Relation.Index index);
 
     /// Returns the tables with a foreign key that refers to `table`.
     List<Relation> referencing(int table);
@@ -239,6 +237,12 @@ public interface CatalogView {
 
     /// Returns the catalog as of the transaction's snapshot, which the tables of `pg_catalog` show.
     default CatalogView ofSnapshot() {
+        return this;
+    }
+
+    /// Returns the catalog whose descriptors describe the newest rows. Its indexes and constraints
+    /// may be newer than the snapshot: see [NewestCatalog].
+    default CatalogView ofWriters() {
         return this;
     }
 }

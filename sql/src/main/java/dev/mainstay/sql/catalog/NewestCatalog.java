@@ -2,18 +2,20 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Index;
-import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.statemachine.mvcc.Key;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
-/// Builds the newest catalog for a transaction that reads rows from an older snapshot. Functions,
+/// Builds the newest catalog for a statement that reads rows from an older snapshot. Functions,
 /// types, views, roles and privileges are the newest, as in PostgreSQL. The descriptor of a changed
-/// table is adjusted to describe the snapshot's rows. Unless [#isWritable] holds, such a descriptor
-/// serves reads only: writes and DDL find its newer revision and fail with 40001.
+/// table is adjusted to describe the snapshot's rows, and serves reads only. Writers take theirs
+/// from [CatalogView#ofWriters].
 public final class NewestCatalog {
 
     /// No table has this storage number. The snapshot may hold a part of the rows under a newer
@@ -23,8 +25,11 @@ public final class NewestCatalog {
     private NewestCatalog() {}
 
     /// Returns the descriptors that replace those of `newest`.
+    ///
+    /// @param adopted the tables whose newest rows the transaction writes or locks. They keep their
+    ///   newest storage, so that the transaction reads what it writes
     static Map<Key, @Nullable CatalogObject> adjustments(
-            CatalogSnapshot seen, CatalogSnapshot newest) {
+            CatalogSnapshot seen, CatalogSnapshot newest, Set<Integer> adopted) {
         var objects = new HashMap<Key, @Nullable CatalogObject>();
         for (var key : newest.differences(seen)) {
             if (newest.object(key) instanceof Relation table
@@ -42,47 +47,41 @@ public final class NewestCatalog {
             } else if (newest.object(key) instanceof Relation table && table.storage() != 0) {
                 var old = seen.relation(table.oid());
                 if (table.sequence() == null && !table.equals(old)) {
-                    objects.put(
-                            table.key(), old == null ? empty(table) : adjusted(table, old, newest));
+                    objects.put(key, adjusted(table, old, newest, adopted.contains(table.oid())));
                 }
             }
         }
         return objects;
     }
 
-    /// Returns whether a transaction that sees one version of a descriptor may write its table by
-    /// the adjusted newest version. So an index build or a validation does not fail writers with a
-    /// fixed snapshot.
-    public static boolean isWritable(byte[] key, StoredRow seen, StoredRow newest) {
-        return CatalogStore.decode(Key.wrap(key), seen) instanceof Relation old
-                && CatalogStore.decode(Key.wrap(key), newest) instanceof Relation table
-                // An unchanged descriptor is stored again when a foreign key begins to refer to it.
-                && old.version() != table.version()
-                && (old.storage() != 0 || old.isPartitioned())
-                && old.storage() == table.storage()
-                && old.columns().equals(table.columns())
-                && oids(old).equals(oids(table))
-                && old.triggers().equals(table.triggers());
+    /// Returns whether a table's rows were copied to new storage. After TRUNCATE the storage is new
+    /// too, but the format of the rows and of their keys is the same.
+    public static boolean isRewritten(Relation old, Relation table) {
+        return old.storage() != table.storage() && !rowFormat(old).equals(rowFormat(table));
     }
 
-    /// Returns whether a statement may search a table's newest rows by an older version of its
-    /// descriptor. So an index build does not fail the foreign key checks of running statements.
-    public static boolean isSearchable(byte[] key, StoredRow seen, StoredRow newest) {
-        return isWritable(key, seen, newest)
-                && CatalogStore.decode(Key.wrap(key), seen) instanceof Relation old
-                && CatalogStore.decode(Key.wrap(key), newest) instanceof Relation table
-                && old.indexes().stream()
-                        .filter(Index::isValid)
-                        .allMatch(index ->
-                                table.indexes().stream()
-                                        .anyMatch(now -> hasSameEntries(now, index)));
+    private static List<Object> rowFormat(Relation table) {
+        return List.of(
+                table.columns().stream().map(one -> List.of(one.type(), one.typmod())).toList(),
+                table.indexes().stream().filter(Index::holdsRows).map(Index::parts).toList());
     }
 
-    private static List<Integer> oids(Relation table) {
-        return table.constraints().stream().map(Relation.Constraint::oid).toList();
+    /// Returns whether any table of a catalog was rewritten after the snapshot.
+    public static boolean hasRewrittenTable(CatalogView catalog) {
+        var seen = ((CatalogSnapshot) catalog).ofSnapshot();
+        var newest = ((CatalogSnapshot) catalog).ofWriters();
+        return newest.differences(seen).stream()
+                .anyMatch(key ->
+                        seen.object(key) instanceof Relation old
+                                && newest.object(key) instanceof Relation table
+                                && isRewritten(old, table));
     }
 
-    private static Relation adjusted(Relation table, Relation old, CatalogSnapshot newest) {
+    private static Relation adjusted(
+            Relation table, @Nullable Relation old, CatalogSnapshot newest, boolean isAdopted) {
+        if (old == null || (isAdopted && table.storage() != old.storage())) {
+            return withoutIndexes(table, isAdopted ? table.storage() : NO_ROWS);
+        }
         if (table.storage() == old.storage()) {
             return with(
                     table, table, old, table.storage(), columns(table, old), indexes(table, old));
@@ -95,7 +94,7 @@ public final class NewestCatalog {
                             || (newest.type(column.type()) != null
                                     && column.name().equals(table.column(column.number()).name()));
             if (!isReadable) {
-                return empty(table);
+                return withoutIndexes(table, NO_ROWS);
             }
         }
         var indexes =
@@ -112,9 +111,9 @@ public final class NewestCatalog {
                 && index.parts().stream().allMatch(part -> part.expression() == null);
     }
 
-    private static Relation empty(Relation table) {
+    private static Relation withoutIndexes(Relation table, int storage) {
         var indexes = table.indexes().stream().map(index -> index.unusable(NO_ROWS)).toList();
-        return with(table, table, null, NO_ROWS, table.columns(), indexes);
+        return with(table, table, null, storage, table.columns(), indexes);
     }
 
     /// The planner must not rely on a NOT NULL that is newer than the rows.
@@ -130,11 +129,13 @@ public final class NewestCatalog {
     /// The snapshot lacks the entries of a newer index.
     private static List<Index> indexes(Relation table, Relation old) {
         return table.indexes().stream()
-                .map(index ->
-                        old.indexes().stream().anyMatch(known -> hasSameEntries(known, index))
-                                ? index
-                                : index.unusable(index.storage()))
+                .map(index -> hasEntries(old, index) ? index : index.unusable(index.storage()))
                 .toList();
+    }
+
+    /// Returns whether an older version of a table had all entries of an index.
+    public static boolean hasEntries(Relation old, Index index) {
+        return old.indexes().stream().anyMatch(known -> hasSameEntries(known, index));
     }
 
     private static boolean hasSameEntries(Index old, Index index) {

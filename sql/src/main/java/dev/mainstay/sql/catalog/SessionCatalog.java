@@ -7,13 +7,15 @@ import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.Key;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /// The catalog as one session sees it: the committed state plus its own transaction's changes.
 /// Belongs to the session's thread.
@@ -47,8 +49,12 @@ public final class SessionCatalog {
     /// A snapshot with the own changes up to `change`, over the committed catalog `base`.
     private record Own(CatalogChange change, CatalogSnapshot base, CatalogSnapshot snapshot) {}
 
-    /// The last result of [#current], with the epochs of the catalogs it was built from.
-    private record Merged(long seen, long newest, CatalogSnapshot snapshot) {}
+    /// The last result of [#latest], with what it was built from.
+    private record Merged(Sources sources, CatalogSnapshot snapshot) {}
+
+    /// @param seen,newest the epochs of two catalogs
+    /// @param change the number of the transaction's last change, or 0
+    private record Sources(long seen, long newest, long change, Set<Integer> adopted) {}
 
     private @Nullable Merged merged;
 
@@ -81,37 +87,53 @@ public final class SessionCatalog {
         return known.snapshot;
     }
 
-    /// Like [#snapshot], but under REPEATABLE READ and SERIALIZABLE returns the newest catalog that
-    /// this node has: see [NewestCatalog].
+    /// Returns the catalog with which a statement begins: that of its snapshot under READ
+    /// COMMITTED, and else [#latest].
     public CatalogSnapshot current(Transaction transaction, TransactionManager transactions) {
+        return transaction.isolation() == Isolation.READ_COMMITTED
+                ? snapshot(transaction)
+                : latest(transaction, transactions);
+    }
+
+    /// Returns the newest catalog that this node has, with all of the transaction's changes,
+    /// adjusted to the current snapshot: see [NewestCatalog].
+    public CatalogSnapshot latest(Transaction transaction, TransactionManager transactions) {
         var seen = snapshot(transaction);
-        if (transaction.isolation() == Isolation.READ_COMMITTED) {
-            return seen;
-        }
         var epoch = transaction.getNewest(CatalogKeys.EPOCH.bytes());
         if (epoch == null || epoch.revision() == seen.epoch()) {
             return seen;
         }
-        var committed = committed(transaction);
         var newest = newest(transactions, transaction.databaseOid(), transaction.recency());
-        if (newest.epoch() <= committed.epoch()) {
+        var change = transaction.equals(owner) ? change(epoch) : null;
+        boolean seesOwnChanges =
+                change == null
+                        || (own != null && seen.equals(own.snapshot) && change.equals(own.change));
+        if (seesOwnChanges && newest.epoch() <= committed(transaction).epoch()) {
             return seen;
         }
+        var adopted = transaction.tables().adopted();
+        var sources =
+                new Sources(
+                        seen.epoch(), newest.epoch(), change == null ? 0 : change.number, adopted);
         var known = merged;
-        if (known == null || known.seen != seen.epoch() || known.newest != newest.epoch()) {
-            var objects = NewestCatalog.adjustments(committed, newest);
-            if (transaction.equals(owner)) {
-                for (var key : touched) {
-                    if (transaction.tables().hasWritten(stored(transaction, key))) {
-                        objects.put(key, seen.object(key));
-                    }
-                }
-            }
-            var both = newest.with(objects.keySet(), objects::get, newEpoch());
-            known = new Merged(seen.epoch(), newest.epoch(), both.over(seen, newest));
+        if (known == null || !known.sources.equals(sources)) {
+            var written = change == null ? newest : withLastWrites(transaction, newest);
+            var objects = NewestCatalog.adjustments(seen, written, adopted);
+            var both = written.with(objects.keySet(), objects::get, newEpoch());
+            known = new Merged(sources, both.over(seen, written));
             merged = known;
         }
         return known.snapshot;
+    }
+
+    /// Adds the transaction's changes, also those that functions within the statement have made.
+    private CatalogSnapshot withLastWrites(Transaction transaction, CatalogSnapshot committed) {
+        return committed.with(
+                touched.stream()
+                        .filter(key -> transaction.tables().hasWritten(stored(transaction, key)))
+                        .toList(),
+                key -> CatalogStore.decode(key, transaction.getNewest(stored(transaction, key))),
+                newEpoch());
     }
 
     /// Returns the catalog of a past revision for the transaction's current statement.

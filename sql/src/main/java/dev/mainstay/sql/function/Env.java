@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.type.Formats;
+
 import org.jspecify.annotations.Nullable;
 
 /// Gives a function access to the session and the statement that it runs in.
@@ -20,8 +21,14 @@ public interface Env {
     /// The catalog as the statement sees it.
     CatalogView catalog();
 
+    /// Returns a catalog with all that has changed since the statement began, by DDL of other
+    /// transactions or of the statement's own functions.
+    default CatalogView newestCatalog() {
+        return catalog();
+    }
+
     /// Makes [#catalog] return `changed` until the statement ends. DDL needs this, because no read
-    /// view contains its changes yet.
+    /// view contains its changes yet, and so does a statement that adopts [#newestCatalog].
     default void overrideCatalog(CatalogView changed) {}
 
     /// Returns a uniform random number in [0, 1), from the generator that `setseed` seeds.

@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.TableUse;
+
 import org.jspecify.annotations.Nullable;
 
 /// What the planner needs from the session: the catalog, statistics, settings and constant folding.
@@ -50,6 +51,9 @@ public interface PlanContext {
 
     /// Tells the session of a partition or inheritance child that it must lock for the plan.
     default void noteChild(int relation, TableUse.Purpose purpose) {}
+
+    /// Like [#noteChild], for a partition that needs its lock only if the run does not prune it.
+    default void notePrunableChild(int relation, TableUse.Purpose purpose) {}
 
     /// Analyzes SQL from a table's descriptor: a check, a generated column, or an index's
     /// expression or predicate. In the result an [Expr.Var] of entry 1 is a column of the table.

@@ -83,10 +83,11 @@ final class CopyCommand {
             AccessControl.checkInsert(context.view(), context.state.currentRole(), table, numbers);
             TablePolicies.checkCopyFrom(context.env, table);
             if (context.transaction().tables().lockForWriting(table.oid())) {
-                context.renewView();
-                return table;
+                long epoch = context.view().epoch();
+                if (!context.renewView() || epoch == context.view().epoch()) {
+                    return table;
+                }
             }
-            context.checkCanReplan();
             context.beginStatement(true);
         }
     }

@@ -223,21 +223,11 @@ final class SessionContext {
     /// renewed.
     boolean renewView() {
         boolean isRenewed =
-                !isViewFixed && (transaction().tables().renewView() || block.isSnapshotFixed());
+                !isViewFixed && (transaction().tables().renewView() || block.isSnapshotKept());
         if (isRenewed) {
             env.forgetCatalog();
         }
         return isRenewed;
-    }
-
-    /// Throws 40001 unless the statement can restart with a newer snapshot. Called when DDL has
-    /// changed one of its tables.
-    void checkCanReplan() {
-        if (block.isSnapshotFixed() || isViewFixed) {
-            throw new SqlException(
-                    SqlState.T_R_SERIALIZATION_FAILURE,
-                    "could not serialize access due to concurrent update");
-        }
     }
 
     /// Runs a function, procedure or DO block within the current statement.

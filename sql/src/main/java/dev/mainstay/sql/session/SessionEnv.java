@@ -140,6 +140,14 @@ final class SessionEnv implements Env {
     }
 
     @Override
+    public CatalogView newestCatalog() {
+        var present = catalog();
+        return context.catalog
+                .latest(context.transaction(), context.node.transactions())
+                .withSearchPath(present.searchPath(), present.creationNamespace());
+    }
+
+    @Override
     public void overrideCatalog(CatalogView changed) {
         view = changed;
     }

@@ -14,20 +14,27 @@ import dev.mainstay.sql.ast.SessionStmt.FetchStmt;
 import dev.mainstay.sql.ast.SessionStmt.VariableShowStmt;
 import dev.mainstay.sql.ast.SessionStmt.WaitStmt;
 import dev.mainstay.sql.ast.Statement;
+import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.Engine.Prepared;
 import dev.mainstay.sql.txn.ReadProof;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// Turns parsed statements into [CompiledStatement]s: plans them through the [Engine], locks their
 /// tables, and plans them again when the catalog has changed.
 final class StatementCompiler {
 
     private static final Pattern PARAMETER = Pattern.compile("\\$\\d");
+
+    /// The classes of errors that an outdated catalog can cause in the analysis.
+    private static final Set<String> CATALOG_ERRORS = Set.of("0A", "22", "42");
 
     private final SessionContext context;
 
@@ -108,10 +115,12 @@ final class StatementCompiler {
         try {
             return plan(source, planned, types, variables);
         } catch (SqlException e) {
-            if (context.statement() == before || !e.state().code().startsWith("42")) {
+            if (context.statement() == before
+                    || !CATALOG_ERRORS.contains(e.code().substring(0, 2))) {
                 throw e;
             }
             long epoch = context.view().epoch();
+            keepSnapshotAfterWait();
             if (context.renewView() && epoch != context.view().epoch()) {
                 return null;
             }
@@ -230,11 +239,22 @@ final class StatementCompiler {
         }
         boolean isFixed = block.isSnapshotFixed() || context.isViewFixed();
         if (!context.engine().lockTables(prepared, isFixed, context.work())) {
-            context.checkCanReplan();
+            keepSnapshotAfterWait();
             return false;
         }
         block.keepSnapshot();
         return !context.renewView() || prepared.catalogEpoch() == context.view().epoch();
+    }
+
+    /// As in PostgreSQL, a fixed snapshot is older than the locks of its first statement. But if
+    /// that statement has waited for a rewrite, it takes another snapshot, which has the rows.
+    private void keepSnapshotAfterWait() {
+        var block = context.block;
+        if (block.isSnapshotKept()
+                && !block.isSnapshotFixed()
+                && !NewestCatalog.hasRewrittenTable(context.env.newestCatalog())) {
+            block.keepSnapshot();
+        }
     }
 
     private static boolean isSameShape(

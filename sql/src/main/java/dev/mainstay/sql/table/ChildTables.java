@@ -3,9 +3,12 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,7 +29,6 @@ final class ChildTables {
         return ByteBuffer.wrap(key).getInt(1);
     }
 
-    /// Throws 40001 if the row's table has been rewritten or detached within the statement.
     static Relation holding(Relation parent, byte[] key, CatalogView catalog) {
         var known =
                 (ByStorage)
@@ -42,15 +44,24 @@ final class ChildTables {
                                         });
         var child = known.tables.get(storage(key));
         if (child == null) {
-            throw CurrentTables.changed(parent);
+            throw replaced(parent);
         }
         return child;
+    }
+
+    /// Returns the error for a row whose table a function within the statement has truncated,
+    /// rewritten or detached. Other transactions cannot, because the statement has locked it.
+    static SqlException replaced(Relation table) {
+        return new SqlException(
+                SqlState.OBJECT_IN_USE,
+                "cannot change \"%s\" because it is being used by active queries in this session"
+                        .formatted(table.name()));
     }
 
     /// Returns a child's rules. They are kept with the catalog state, as a plan keeps those of the
     /// table that it names.
     static Plan.RowRules rules(Relation child, Execution execution) {
-        var catalog = execution.catalog();
+        var catalog = execution.catalog().ofWriters();
         var name = "rules of " + child.oid();
         boolean isOfCatalog = child.equals(catalog.relation(child.oid()));
         if (isOfCatalog && catalog.derived().get(name) instanceof Plan.RowRules known) {

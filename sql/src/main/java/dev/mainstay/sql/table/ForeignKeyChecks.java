@@ -2,8 +2,8 @@ package dev.mainstay.sql.table;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.InheritanceTree;
-import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.error.SqlException;
@@ -15,7 +15,7 @@ import dev.mainstay.sql.table.EventQueue.Action;
 import dev.mainstay.sql.table.EventQueue.Identity;
 import dev.mainstay.sql.table.EventQueue.Kind;
 import dev.mainstay.sql.txn.DeferredChecks;
-import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -51,13 +50,15 @@ final class ForeignKeyChecks {
     final PartitionedKeys partitioned;
     private boolean isWriting;
 
-    /// A table's own foreign keys, and the foreign keys that refer to the table.
-    private record TableForeignKeys(List<Constraint> own, List<Reference> references) {}
+    /// A table's own foreign keys, and the foreign keys that refer to the table in the catalog with
+    /// this epoch.
+    private record TableForeignKeys(List<Constraint> own, List<Reference> references, long epoch) {}
 
     /// A foreign key together with the referencing table.
     record Reference(Relation child, Constraint constraint) {}
 
-    ForeignKeyChecks(Execution execution, TableLayouts layouts, RowNumbers numbers) {
+    ForeignKeyChecks(
+            Execution execution, TableLayouts layouts, RowNumbers numbers, boolean isForDdl) {
         this.execution = execution;
         this.layouts = layouts;
         this.numbers = numbers;
@@ -65,7 +66,7 @@ final class ForeignKeyChecks {
         conversion = new KeyConversion(execution);
         parents = new ParentCheck(execution, this, true);
         children = new ReferentialActions(execution, this);
-        currentTables = new CurrentTables(execution);
+        currentTables = new CurrentTables(execution, !isForDdl);
         partitioned = new PartitionedKeys(execution, this);
     }
 
@@ -73,15 +74,14 @@ final class ForeignKeyChecks {
         return layouts.of(table, execution::type);
     }
 
-    /// Returns the writer for a table that a referential action changes. DDL on that table is
-    /// refused until all queued checks have run.
+    /// Returns the writer for a locked table that a referential action changes. DDL on that table
+    /// is refused until all queued checks have run.
     ResultTable writer(Relation table) {
         return writers.computeIfAbsent(table.oid(), _ -> newWriter(table));
     }
 
     private ResultTable newWriter(Relation table) {
         beginWriting(children, table);
-        currentTables.checkWritable(table);
         var rules = execution.env().engine().tableRules().of(table);
         return new ResultTable(
                 new TableWriter(layout(table), rules, execution, numbers, this),
@@ -99,16 +99,14 @@ final class ForeignKeyChecks {
                 layout(table), ChildTables.rules(table, execution), execution, numbers, this);
     }
 
-    /// Locks a table that is about to be written. Throws 40001 if concurrent DDL has changed it.
+    /// Keeps DDL away from a table that is about to be written.
     void beginWriting(Relation table) {
         beginWriting(this, table);
     }
 
     private void beginWriting(Object writer, Relation table) {
         var transaction = execution.transaction();
-        if (!transaction.tables().lockForWriting(table.oid())) {
-            throw CurrentTables.changed(table);
-        }
+        transaction.tables().lock(table.oid(), TableLockMode.ROW_EXCLUSIVE, LockWait.BLOCK);
         transaction.tables().beginWriting(writer, table.oid());
         if (!isWriting) {
             isWriting = true;
@@ -119,31 +117,19 @@ final class ForeignKeyChecks {
         }
     }
 
-    /// Locks a table in which parents or children will be looked up. Throws 40001 if concurrent DDL
-    /// has changed it.
-    void lockForLookup(int table) {
-        if (!lockForLookup(execution.transaction(), table)) {
-            throw CurrentTables.changed(
-                    Objects.requireNonNull(execution.catalog().relation(table)));
-        }
-    }
-
-    /// Takes the table's ROW SHARE lock. Returns false if concurrent DDL has changed the table.
-    static boolean lockForLookup(Transaction transaction, int table) {
-        var key = transaction.descriptorKey(table);
-        var tables = transaction.tables();
-        return tables.use(table, TableLockMode.ROW_SHARE)
-                || tables.accept(
-                        table,
-                        TableLockMode.ROW_SHARE,
-                        (seen, newest) -> NewestCatalog.isSearchable(key, seen, newest));
-    }
-
     private TableForeignKeys foreignKeys(Relation table) {
-        return foreignKeys.computeIfAbsent(table.oid(), _ -> find(table));
+        return foreignKeys.computeIfAbsent(table.oid(), _ -> find(table, currentTables.catalog()));
     }
 
-    private TableForeignKeys find(Relation table) {
+    /// Returns the keys that refer to a table. A function within the statement may add one.
+    private List<Reference> references(Relation table) {
+        if (foreignKeys(table).epoch != currentTables.catalog().epoch()) {
+            foreignKeys.remove(table.oid());
+        }
+        return foreignKeys(table).references;
+    }
+
+    private TableForeignKeys find(Relation table, CatalogView catalog) {
         var own =
                 table.constraints().stream()
                         .filter(c ->
@@ -151,7 +137,7 @@ final class ForeignKeyChecks {
                                         && !InheritanceTree.isForReferencedPartition(table, c))
                         .toList();
         var references = new ArrayList<Reference>();
-        for (var child : execution.catalog().referencing(table.oid())) {
+        for (var child : catalog.referencing(table.oid())) {
             for (var constraint : child.constraints()) {
                 var foreign = constraint.foreign();
                 if (foreign != null
@@ -169,8 +155,8 @@ final class ForeignKeyChecks {
         boolean areDisabled =
                 (!own.isEmpty() || !references.isEmpty()) && execution.env().isReplicaSession();
         return areDisabled
-                ? new TableForeignKeys(List.of(), List.of())
-                : new TableForeignKeys(own, references);
+                ? new TableForeignKeys(List.of(), List.of(), catalog.epoch())
+                : new TableForeignKeys(own, references, catalog.epoch());
     }
 
     void inserted(TableLayout layout, @Nullable Object[] row) {
@@ -183,7 +169,6 @@ final class ForeignKeyChecks {
             Constraint constraint, TableLayout layout, @Nullable Object[] row) {
         @Nullable Object[] values = values(constraint.columns(), row);
         if (parents.isNeeded(constraint, layout, values)) {
-            lockForLookup(Objects.requireNonNull(constraint.foreign()).table());
             var identity = new Identity(Kind.PARENT_CHECK, constraint.oid(), layout);
             var check = new Action(identity, key -> checkParent(constraint, layout, key));
             queueCheck(constraint, layout.table().oid(), check, values);
@@ -192,19 +177,15 @@ final class ForeignKeyChecks {
 
     private void checkParent(Constraint constraint, TableLayout child, @Nullable Object[] values) {
         var reference = currentTables.find(child.table().oid(), constraint);
-        if (reference == null) {
-            return;
+        if (reference != null) {
+            // Dropping the parent would drop the key, and so wait for the lock of the child.
+            var parent = currentTables.lock(foreign(reference).table(), TableLockMode.ROW_SHARE);
+            parents.check(reference.constraint, child, requireNonNull(parent), values);
         }
-        var parent = currentTables.find(foreign(reference).table());
-        if (parent == null) {
-            throw CurrentTables.changed(child.table());
-        }
-        parents.check(reference.constraint, child, parent, values);
     }
 
     void updated(TableLayout layout, @Nullable Object[] before, @Nullable Object[] now) {
-        var found = foreignKeys(layout.table());
-        for (var reference : found.references) {
+        for (var reference : references(layout.table())) {
             var columns = foreign(reference).columns();
             // An action also follows a key that is only spelled differently, as 1.0 and 1.00 are.
             boolean isRespelled =
@@ -216,7 +197,7 @@ final class ForeignKeyChecks {
                         layout, reference, values(columns, before), values(columns, now));
             }
         }
-        for (var constraint : found.own) {
+        for (var constraint : foreignKeys(layout.table()).own) {
             if (differ(layout, constraint.columns(), before, now)) {
                 queueParentCheck(constraint, layout, now);
             }
@@ -225,7 +206,7 @@ final class ForeignKeyChecks {
 
     /// @param moved the row's new values if an UPDATE moves it to another partition, else null
     void deleted(TableLayout layout, @Nullable Object[] row, @Nullable Object @Nullable [] moved) {
-        for (var reference : foreignKeys(layout.table()).references) {
+        for (var reference : references(layout.table())) {
             var columns = foreign(reference).columns();
             // The row leaves a table that is referred to directly, and stays in a partitioned one.
             boolean isUpdate =
@@ -253,7 +234,6 @@ final class ForeignKeyChecks {
                 return;
             }
         }
-        lockForLookup(reference.child.oid());
         ForeignKeyAction action =
                 now == null ? foreign(reference).onDelete() : foreign(reference).onUpdate();
         if (action == ForeignKeyAction.NO_ACTION) {
@@ -301,17 +281,21 @@ final class ForeignKeyChecks {
         events.add(unlessDropped(Kind.ON_UPDATE, parent, reference, onUpdate), keys);
     }
 
-    /// Wraps an action so that it sees the current child table, and is skipped if the foreign key
-    /// has been dropped by then.
+    /// Wraps an action so that it locks the child table and sees its current descriptor. The action
+    /// is skipped if the foreign key has been dropped by then.
     private Action unlessDropped(
             Kind kind,
             TableLayout parent,
             Reference reference,
             BiConsumer<Reference, @Nullable Object[]> action) {
+        boolean writes = kind == Kind.ON_DELETE || kind == Kind.ON_UPDATE;
+        int mode = writes ? TableLockMode.ROW_EXCLUSIVE : TableLockMode.ROW_SHARE;
         return new Action(
                 new Identity(kind, reference.constraint.oid(), parent),
                 arguments -> {
-                    var still = currentTables.find(reference.child.oid(), reference.constraint);
+                    int child = reference.child.oid();
+                    var _ = currentTables.lock(child, mode);
+                    var still = currentTables.find(child, reference.constraint);
                     if (still != null) {
                         action.accept(still, arguments);
                     }
@@ -331,8 +315,8 @@ final class ForeignKeyChecks {
     /// Returns whether `child` has a row with these values now.
     boolean isReferredTo(Relation child, Constraint constraint, @Nullable Object[] values) {
         // The table may have lost an index meanwhile.
-        var now = Objects.requireNonNull(currentTables.find(child.oid()));
-        return children.exist(new Reference(now, constraint), values);
+        var now = currentTables.catalog().relation(child.oid());
+        return children.exist(new Reference(requireNonNull(now), constraint), values);
     }
 
     static Relation.ForeignKey foreign(Reference reference) {

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.error.SqlException;
@@ -116,7 +117,7 @@ final class ParentCheck {
                 layout.keys(
                         parent.isPartitioned()
                                 ? InheritanceTree.ownPart(
-                                        execution.catalog(), leaf, constraint.index())
+                                        keys.currentTables.catalog(), leaf, constraint.index())
                                 : constraint.index());
         return new Sought(
                 layout, index, index.prefix(new KeyBuilder(), sought, sought.length).toByteArray());
@@ -238,15 +239,18 @@ final class ParentCheck {
             // A validation locks no parent: whoever deletes one finds the child, which is stored.
             return transaction.getNewest(entry) != null;
         }
+        boolean isIndexNewer = isAfterSnapshot(parent.table(), index.index());
         if (transaction.getNewest(entry) == null) {
             // An open insert of the parent is not waited for. This brings a follower up to date.
             transaction.writerLocks().awaitLock(entry, RowLockMode.EXISTENCE);
             if (transaction.getNewest(entry) == null) {
+                checkSameParent(parent, index, entry, null);
+                if (isIndexNewer && hadParent(parent, index, entry)) {
+                    throw concurrentUpdate();
+                }
                 return false;
             }
         }
-        // REINDEX CONCURRENTLY may have built the entries after the snapshot.
-        boolean isIndexNewer = !index.index().isValid();
         if (!isIndexNewer && transaction.writerLocks().isAfterSnapshot(entry)) {
             return false;
         }
@@ -271,11 +275,23 @@ final class ParentCheck {
                 return false;
             }
             if (Arrays.equals(owner, row)) {
+                checkSameRow(owner);
                 transaction.readSet().expectPresent(entry);
                 return !isIndexNewer || isVisible(parent, index, entry, owner);
             }
             row = owner;
         }
+    }
+
+    /// Returns whether an index was built after a fixed snapshot, which then lacks its entries.
+    private boolean isAfterSnapshot(Relation parent, Relation.Index index) {
+        if (execution.transaction().isolation() == Isolation.READ_COMMITTED) {
+            return false;
+        }
+        var seen = execution.catalog().ofSnapshot().relation(parent.oid());
+        return seen == null
+                || seen.storage() != parent.storage()
+                || !NewestCatalog.hasEntries(seen, index);
     }
 
     /// Throws 40001 if a concurrent transaction has taken the key from the row that has it in a
@@ -286,23 +302,61 @@ final class ParentCheck {
             TableLayout parent, IndexKeys index, byte[] entry, byte @Nullable [] owner) {
         var seen = execution.transaction().writerLocks().inFixedSnapshot(entry);
         if (seen != null && !Arrays.equals(owner, owner(parent, index, entry, seen))) {
-            throw new SqlException(
-                    SqlState.T_R_SERIALIZATION_FAILURE,
-                    "could not serialize access due to concurrent update");
+            throw concurrentUpdate();
         }
+    }
+
+    /// Throws 40001 if the row that has a key in a fixed snapshot is not the one that has it now.
+    private void checkSameRow(byte[] key) {
+        var transaction = execution.transaction();
+        var seen = transaction.writerLocks().inFixedSnapshot(key);
+        if (seen != null
+                && !seen.isSame(transaction.getNewest(key))
+                && transaction.moves().find(key, seen.revision()) != null) {
+            throw concurrentUpdate();
+        }
+    }
+
+    private static SqlException concurrentUpdate() {
+        return new SqlException(
+                SqlState.T_R_SERIALIZATION_FAILURE,
+                "could not serialize access due to concurrent update");
+    }
+
+    /// Searches a fixed snapshot, which lacks the index, for a parent that is gone by now.
+    private boolean hadParent(TableLayout parent, IndexKeys index, byte[] entry) {
+        var transaction = execution.transaction();
+        var from = parent.rowPrefix();
+        try (var rows = transaction.scanCommitted(from, IndexKeys.endOfPrefix(from))) {
+            while (rows.next()) {
+                execution.checkCancelled();
+                var seen = transaction.writerLocks().inFixedSnapshot(rows.key());
+                if (seen != null && hasEntry(parent, index, entry, rows.key(), seen)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /// Returns whether the transaction sees a locked parent with the key of its index entry.
     private boolean isVisible(TableLayout parent, IndexKeys index, byte[] entry, byte[] row) {
         var transaction = execution.transaction();
         var newest = transaction.getNewest(row);
-        if (newest != null && newest.revision() == 0) {
+        var old = execution.catalog().ofSnapshot().relation(parent.table().oid());
+        // A rewrite hides which rows are older than the snapshot.
+        if ((newest != null && newest.revision() == 0)
+                || transaction.isPrivate(row)
+                || (old != null && NewestCatalog.isRewritten(old, parent.table()))) {
             return true;
         }
         var seen = transaction.getCommitted(row);
-        if (seen == null) {
-            return false;
-        }
+        return seen != null && hasEntry(parent, index, entry, row, seen);
+    }
+
+    private boolean hasEntry(
+            TableLayout parent, IndexKeys index, byte[] entry, byte[] row, StoredRow seen) {
+        var transaction = execution.transaction();
         var columns = index.index().parts().stream().map(part -> part.column()).toList();
         @Nullable Object[] values =
                 ForeignKeyChecks.values(

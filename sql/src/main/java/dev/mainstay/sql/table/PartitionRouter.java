@@ -10,10 +10,12 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.PartitionHash;
 import dev.mainstay.sql.partition.PartitionMap;
 import dev.mainstay.sql.query.Expr;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Finds the partitions of a table's rows, and tests rows against the table's own bound and those
 /// of its ancestors. Rows have the columns of that table. PostgreSQL's counterpart is
@@ -73,27 +75,28 @@ final class PartitionRouter {
                 new Expr.Slot(0, column.number() - 1, column.type(), column.typmod()), execution);
     }
 
-    /// Returns the leaf partition for a row or, if there is none, the partitioned table that has no
-    /// partition for the row.
-    Relation find(@Nullable Object[] row) {
-        var found = table;
-        while (found.isPartitioned()) {
-            var level = level(found);
-            int position = level.map.find(level.key(row), PartitionHash::of);
-            if (position == PartitionMap.NONE) {
-                break;
-            }
-            found = level.map.partitions().get(position);
+    /// Returns the partition of the table or of a partitioned descendant that takes a row, or null.
+    @Nullable Relation partition(Relation partitioned, @Nullable Object[] row) {
+        var level = level(partitioned);
+        int position = level.map.find(level.key(row), PartitionHash::of);
+        return position == PartitionMap.NONE ? null : level.map.partitions().get(position);
+    }
+
+    /// Like [#partition], but throws 23514 if there is none.
+    Relation route(Relation partitioned, @Nullable Object[] row) {
+        var found = partition(partitioned, row);
+        if (found == null) {
+            throw new ConstraintViolations(layout, execution)
+                    .noPartition(partitioned, level(partitioned).key(row));
         }
         return found;
     }
 
-    /// Returns the leaf partition for a row, or throws 23514.
-    Relation route(@Nullable Object[] row) {
-        var found = find(row);
-        if (found.isPartitioned()) {
-            throw new ConstraintViolations(layout, execution)
-                    .noPartition(found, level(found).key(row));
+    /// Returns the leaf partition for a row, or null. Locks nothing.
+    @Nullable Relation leaf(@Nullable Object[] row) {
+        var found = table;
+        while (found != null && found.isPartitioned()) {
+            found = partition(found, row);
         }
         return found;
     }

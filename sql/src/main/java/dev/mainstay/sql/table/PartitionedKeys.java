@@ -6,12 +6,14 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
-import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Finds the partitions on the two sides of a foreign key. Belongs to one statement's thread.
 ///
@@ -37,22 +39,28 @@ final class PartitionedKeys {
 
     /// Locks and returns the tables that hold the referencing rows, each with its own key.
     List<Reference> referencing(Reference reference) {
+        return referencing(reference, TableLockMode.ROW_SHARE);
+    }
+
+    List<Reference> referencing(Reference reference, int lockMode) {
         if (!reference.child().isPartitioned()) {
             return List.of(reference);
         }
-        var catalog = execution.catalog();
         var found = new ArrayList<Reference>();
-        // A partition that is being detached still has its parent's key.
-        for (var partition : InheritanceTree.withAllDescendants(catalog, reference.child())) {
-            if (!partition.isPartitioned()) {
-                keys.lockForLookup(partition.oid());
-                var leaf = keys.currentTables.find(partition.oid());
-                if (leaf != null) {
-                    found.add(new Reference(leaf, inPartition(reference, leaf)));
-                }
+        addLeaves(reference, reference.child(), lockMode, found);
+        return found;
+    }
+
+    /// A partition that is being detached still has its parent's key.
+    private void addLeaves(Reference reference, Relation parent, int mode, List<Reference> to) {
+        for (var listed : keys.currentTables.catalog().children(parent.oid())) {
+            var partition = keys.currentTables.lockPartition(parent, listed, mode);
+            if (partition != null && partition.isPartitioned()) {
+                addLeaves(reference, partition, mode, to);
+            } else if (partition != null) {
+                to.add(new Reference(partition, inPartition(reference, partition)));
             }
         }
-        return found;
     }
 
     private static Constraint inPartition(Reference reference, Relation leaf) {
@@ -77,28 +85,31 @@ final class PartitionedKeys {
     /// @param key the values for the parts of `index`
     @Nullable Relation referenced(
             TableLayout parent, Relation.Index index, @Nullable Object[] key) {
-        var router = routers.get(parent.table().oid());
-        if (router == null || !router.isFor(execution.catalog())) {
-            router = new PartitionRouter(parent, execution.catalog(), execution);
-            routers.put(parent.table().oid(), router);
-        }
         @Nullable Object[] row = new @Nullable Object[parent.table().columns().size()];
         for (int i = 0; i < key.length; i++) {
             row[index.parts().get(i).column() - 1] = key[i];
         }
-        var leaf = router.find(row);
-        if (leaf.isPartitioned()) {
-            return null;
+        var found = parent.table();
+        while (found.isPartitioned()) {
+            var listed = router(parent).partition(found, row);
+            if (listed == null) {
+                return null;
+            }
+            var now = keys.currentTables.lockPartition(found, listed, TableLockMode.ROW_SHARE);
+            // If the partition has left its parent, the newer catalog routes the key again.
+            found = now == null ? found : now;
         }
-        // A fixed snapshot still shows a partition that is being detached, but must add no
-        // reference to it.
-        if (execution.transaction().isolation() != Isolation.READ_COMMITTED
-                && InheritanceTree.withAncestors(execution.catalog(), leaf).stream()
-                        .takeWhile(table -> table.oid() != parent.table().oid())
-                        .anyMatch(keys.currentTables::isDetaching)) {
-            return null;
+        return found;
+    }
+
+    /// The router knows no partition that is being detached, even if a fixed snapshot shows it.
+    private PartitionRouter router(TableLayout parent) {
+        var catalog = keys.currentTables.catalog();
+        var router = routers.get(parent.table().oid());
+        if (router == null || !router.isFor(catalog)) {
+            router = new PartitionRouter(parent, catalog, execution);
+            routers.put(parent.table().oid(), router);
         }
-        keys.lockForLookup(leaf.oid());
-        return keys.currentTables.find(leaf.oid());
+        return router;
     }
 }

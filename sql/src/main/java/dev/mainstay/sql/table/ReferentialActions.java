@@ -2,13 +2,10 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.execute.store.RowStore;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.TriggerEvent;
-import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.LargeValue;
@@ -18,6 +15,7 @@ import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Collator;
 
 import org.jspecify.annotations.Nullable;
@@ -121,11 +119,12 @@ final class ReferentialActions {
                         ? TriggerEvent.DELETE
                         : TriggerEvent.UPDATE;
         var triggers = root.writer.triggers;
+        var assignments = new KeyAssignments(parent.table(), reference, now, action, execution);
         if (triggers != null) {
-            triggers.setUpdated(reference.constraint().columns());
+            triggers.setUpdated(assignments.columns);
             triggers.fireBeforeStatement(event);
         }
-        for (var leaf : keys.partitioned.referencing(reference)) {
+        for (var leaf : keys.partitioned.referencing(reference, TableLockMode.ROW_EXCLUSIVE)) {
             ReplicaIdentityChecks.check(
                     leaf.child(),
                     event == TriggerEvent.DELETE ? Query.Command.DELETE : Query.Command.UPDATE,
@@ -140,7 +139,7 @@ final class ReferentialActions {
                     child -> {
                         var table = root.of(leaf.child());
                         if (event == TriggerEvent.UPDATE) {
-                            update(parent, reference, table, child, now, action);
+                            update(table, child, assignments);
                         } else if (prepare(table.writer, TriggerEvent.DELETE, child, null)) {
                             table.delete(child.key, child.row);
                         }
@@ -152,27 +151,11 @@ final class ReferentialActions {
     }
 
     /// @param table the referencing table, or its partition that holds the child
-    private void update(
-            TableLayout parent,
-            Reference reference,
-            ResultTable table,
-            Child child,
-            @Nullable Object @Nullable [] now,
-            ForeignKeyAction action) {
-        var columns = reference.constraint().columns();
+    private void update(ResultTable table, Child child, KeyAssignments assignments) {
         @Nullable Object[] row = child.row.clone();
-        for (int i = 0; i < columns.size(); i++) {
-            int column = columns.get(i);
-            int position = table.columns.inChild(column) - 1;
-            if (action == ForeignKeyAction.CASCADE && now != null) {
-                row[position] = assigned(parent, reference, i, now[i]);
-            } else if (isSet(reference, column)) {
-                row[position] =
-                        action == ForeignKeyAction.SET_NULL ? null : defaultOf(reference, column);
-            }
-        }
+        assignments.applyTo(row, table.columns);
         if (table.writer.triggers != null) {
-            table.writer.triggers.setUpdated(table.columns.inChild(columns));
+            table.writer.triggers.setUpdated(table.columns.inChild(assignments.columns));
         }
         if (prepare(table.writer, TriggerEvent.UPDATE, child, row)) {
             table.update(child.key, child.row, row);
@@ -194,39 +177,6 @@ final class ReferentialActions {
             throw TableTriggers.changedByTrigger(event);
         }
         return true;
-    }
-
-    /// Converts a new value of the parent for the child's column, as an UPDATE would.
-    private @Nullable Object assigned(
-            TableLayout parent, Reference reference, int place, @Nullable Object value) {
-        int from = ForeignKeyChecks.foreign(reference).columns().get(place);
-        int to = reference.constraint().columns().get(place);
-        var source = parent.table().column(from);
-        var target = reference.child().column(to);
-        if (source.type() == target.type() && source.typmod() == target.typmod()) {
-            return value;
-        }
-        var conversion =
-                execution
-                        .env()
-                        .engine()
-                        .tableRules()
-                        .assigned(new Expr.Slot(0, 0, source.type(), source.typmod()), target);
-        return Evaluators.compile(conversion, execution)
-                .value(new @Nullable Object[] {value}, Evaluator.NO_ROW);
-    }
-
-    private @Nullable Object defaultOf(Reference reference, int column) {
-        var expression = execution.env().engine().tableRules().defaultOf(reference.child(), column);
-        return expression == null
-                ? null
-                : Evaluators.compile(expression, execution)
-                        .value(Evaluator.NO_ROW, Evaluator.NO_ROW);
-    }
-
-    private static boolean isSet(Reference reference, int column) {
-        var only = ForeignKeyChecks.foreign(reference).setColumns();
-        return only.isEmpty() || only.contains(column);
     }
 
     /// Locks and visits the children of a key that is given in the parent's types. Returns false if

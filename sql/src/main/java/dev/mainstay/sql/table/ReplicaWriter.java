@@ -7,11 +7,13 @@ import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Writes single rows of one table for a subscription, without a plan; PostgreSQL's counterpart is
 /// `execReplication.c`. Row triggers fire, and statement triggers do not. It reads the newest rows
@@ -31,7 +33,7 @@ public final class ReplicaWriter {
     public ReplicaWriter(StoredTables tables, Relation table, Execution execution) {
         transaction = execution.transaction();
         layout = tables.layout(table, execution);
-        checks = tables.foreignKeys(execution);
+        checks = tables.writerChecks(execution);
         root = checks.writer(table);
         this.execution = execution;
     }
@@ -83,8 +85,8 @@ public final class ReplicaWriter {
         }
         @Nullable Object[] row = new @Nullable Object[layout.table().columns().size()];
         identity.forEach((column, value) -> row[column - 1] = value);
-        var likely = root.router().find(row);
-        var found = likely.isPartitioned() ? null : lockIn(likely, identity, strength);
+        var likely = root.router().leaf(row);
+        var found = likely == null ? null : lockIn(likely, identity, strength);
         return found != null
                 ? found
                 : InheritanceTree.leaves(execution.catalog(), layout.table()).stream()

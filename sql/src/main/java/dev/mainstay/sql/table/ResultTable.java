@@ -14,6 +14,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.CheckKind;
 import dev.mainstay.sql.row.LargeValue;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 
 import org.jspecify.annotations.Nullable;
 
@@ -52,8 +53,12 @@ final class ResultTable {
 
     private @Nullable PartitionRouter router;
 
-    /// Whether DDL has changed the partition since the statement's catalog, which may have narrowed
-    /// the bound of a default partition.
+    /// The router for each partitioned table that a row has passed. As in PostgreSQL, a statement
+    /// keeps the partitions that it found first.
+    private final Map<Integer, PartitionRouter> levels = new HashMap<>(0);
+
+    /// Whether rows are routed to this partition by an outdated catalog. DDL may have narrowed the
+    /// bound of a default partition since.
     private boolean isNewer;
 
     private record ViewCheck(CheckKind kind, String name, Evaluator condition) {}
@@ -108,44 +113,61 @@ final class ResultTable {
                 : of(ChildTables.holding(table, key, execution.catalog()));
     }
 
-    /// Returns the root or a descendant whose existing rows the statement changes. Throws 40001 if
-    /// concurrent DDL has changed the descendant.
+    /// Returns the root or a descendant whose existing rows the statement changes.
     ResultTable of(Relation child) {
         return child.oid() == table.oid()
                 ? this
-                : children.computeIfAbsent(
-                        child.oid(),
-                        _ ->
-                                new ResultTable(
-                                        this, foreignKeys.currentTables.lockForWriting(child)));
+                : children.computeIfAbsent(child.oid(), _ -> open(child));
     }
 
-    /// Returns the table for a new row of the root.
+    private ResultTable open(Relation child) {
+        var now = foreignKeys.currentTables.lock(child.oid(), TableLockMode.ROW_EXCLUSIVE);
+        if (now == null || now.storage() != child.storage()) {
+            throw ChildTables.replaced(child);
+        }
+        return new ResultTable(this, now);
+    }
+
+    /// Returns the table for a new row of the root. Each partitioned table on the way is locked
+    /// before its partitions are searched.
     ResultTable route(@Nullable Object[] row) {
         if (!table.isPartitioned()) {
             return this;
         }
         checkBound(row);
-        var leaf = router().route(row);
-        var found = children.get(leaf.oid());
-        if (found == null) {
-            var now = foreignKeys.currentTables.lockForInserting(leaf);
-            found = new ResultTable(this, now);
-            if (now.version() != leaf.version()) {
-                found.isNewer = true;
-                found.router =
-                        new PartitionRouter(
-                                found.writer.layout(),
-                                foreignKeys.currentTables.catalogOf(now),
-                                execution);
-            }
-            children.put(leaf.oid(), found);
+        if (step == null) {
+            levels.clear();
         }
-        return found;
+        var first = routerOf(table);
+        var found = table;
+        while (found.isPartitioned()) {
+            var listed = routerOf(found).route(found, row);
+            var open = children.get(listed.oid());
+            if (open != null) {
+                return open;
+            }
+            var now =
+                    foreignKeys.currentTables.lockPartition(
+                            found, listed, TableLockMode.ROW_EXCLUSIVE);
+            if (now == null) {
+                // The partition has left its parent, so the newer catalog routes the row again.
+                levels.remove(found.oid());
+            } else {
+                found = now;
+            }
+        }
+        var leaf = new ResultTable(this, found);
+        leaf.isNewer = !first.isFor(execution.catalog());
+        children.put(found.oid(), leaf);
+        return leaf;
+    }
+
+    private PartitionRouter routerOf(Relation partitioned) {
+        return levels.computeIfAbsent(partitioned.oid(), _ -> router());
     }
 
     PartitionRouter router() {
-        if (router == null || (!isNewer && !router.isFor(execution.catalog()))) {
+        if (router == null || !router.isFor(execution.catalog())) {
             router = new PartitionRouter(writer.layout(), execution.catalog(), execution);
         }
         return router;

@@ -14,7 +14,6 @@ import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.RowMoves;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.PgRecord;
 
 import org.jspecify.annotations.Nullable;
@@ -108,12 +107,8 @@ final class RowLock implements AutoCloseable {
         return found;
     }
 
-    /// Goes on with the rows of a child. Throws 40001 if DDL has changed it since they were read.
+    /// Goes on with the rows of a child, which the statement has locked at its start.
     private void enter(Relation child) {
-        if (!transaction.tables().isLockedForWriting(child.oid())
-                && !transaction.tables().use(child.oid(), TableLockMode.ROW_SHARE)) {
-            throw CurrentTables.changed(child);
-        }
         layout = layouts.of(child, execution::type);
         newestRows.close();
         newestRows = new NewestRows(transaction.store(), IndexKeys.endOfPrefix(layout.rowPrefix()));

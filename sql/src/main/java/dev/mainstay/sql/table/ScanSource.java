@@ -15,11 +15,13 @@ import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Where a scan reads its table: in the transaction, or in a past state. Belongs to one thread.
 final class ScanSource {
@@ -41,6 +43,9 @@ final class ScanSource {
     /// null.
     private @Nullable KeyRange range;
 
+    /// See [FixedSnapshotScans#showsOnlyOwnRows].
+    private boolean showsOnlyOwnRows;
+
     private ScanSource(
             TableLayout layout,
             @Nullable Transaction transaction,
@@ -54,6 +59,21 @@ final class ScanSource {
 
     static ScanSource ofPresent(TableLayout layout, Transaction transaction) {
         return new ScanSource(layout, transaction, null, null);
+    }
+
+    /// Locks a table, and returns the source of a scan of the snapshot's rows.
+    ///
+    /// @param index the index that the scan reads, or null
+    static ScanSource ofSnapshot(
+            TableLayout layout, Relation.@Nullable Index index, Transaction transaction) {
+        var source = ofPresent(layout, transaction);
+        var table = layout.table();
+        if (table.session() == 0) {
+            transaction.tables().beginScan(table.oid());
+            FixedSnapshotScans.recordDescriptor(table, index, transaction);
+            source.showsOnlyOwnRows = FixedSnapshotScans.showsOnlyOwnRows(table, transaction);
+        }
+        return source;
     }
 
     /// Returns the source of a parallel scan, which needs no transaction.
@@ -120,10 +140,14 @@ final class ScanSource {
     }
 
     @Nullable StoredRow get(byte[] key) {
-        return past == null ? transaction().get(key) : past.get(key);
+        var row = past == null ? transaction().get(key) : past.get(key);
+        return showsOnlyOwnRows && row != null && row.revision() != 0 ? null : row;
     }
 
     KeyCursor scan(byte[] from, byte @Nullable [] to, boolean isDescending) {
+        if (showsOnlyOwnRows) {
+            return new FixedSnapshotScans.OwnRows(transaction().scan(from, to, isDescending));
+        }
         if (past == null) {
             var view = to == null ? null : CommittedCursor.view(transaction(), from, to);
             return view == null

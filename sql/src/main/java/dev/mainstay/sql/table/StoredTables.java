@@ -2,8 +2,6 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogHistory;
-import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
@@ -23,15 +21,16 @@ import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.CommittedCursor;
 import dev.mainstay.sql.txn.PastState;
-import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.storage.ByteReader.Span;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// Creates the executor's nodes that scan, lock and write stored tables. All sessions share one
 /// instance.
@@ -75,7 +74,8 @@ public final class StoredTables implements TableAccess {
     public boolean isShareable(Plan scan, Execution execution) {
         var table = Fragment.table(scan);
         if (table.storage() == EtcdRows.STORAGE
-                || PastTable.revision(table, execution.catalog()) != 0) {
+                || PastTable.revision(table, execution.catalog()) != 0
+                || FixedSnapshotScans.showsOnlyOwnRows(table, execution.transaction())) {
             return false;
         }
         return isCommitted(table.storage(), execution)
@@ -157,9 +157,6 @@ public final class StoredTables implements TableAccess {
     private ScanSource beginScan(
             Relation table, Relation.@Nullable Index index, Execution execution) {
         boolean isPast = PastTable.revision(table, execution.catalog()) != 0;
-        if (table.session() == 0 && !isPast) {
-            execution.transaction().tables().beginScan(table.oid());
-        }
         if (!table.isPopulated()) {
             throw new SqlException(
                             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -168,37 +165,12 @@ public final class StoredTables implements TableAccess {
         }
         return isPast
                 ? ScanSource.ofPast(table, index, execution, pastCatalogs)
-                : ScanSource.ofPresent(layout(table, execution), execution.transaction());
+                : ScanSource.ofSnapshot(layout(table, execution), index, execution.transaction());
     }
 
     @Override
     public Rows lock(Plan.LockRows plan, Execution execution) {
         return new LockedRows(plan, layouts, execution);
-    }
-
-    /// Locks the table that a step writes, and the tables that its foreign key checks will
-    /// certainly read. Returns false if concurrent DDL has changed one of them; the statement must
-    /// then be planned again.
-    public static boolean lockTables(
-            Plan.Modify step, Transaction transaction, CatalogView catalog) {
-        var table = step.table();
-        if (!transaction.tables().lockForWriting(table.oid())) {
-            return false;
-        }
-        if (step.command() == Query.Command.INSERT) {
-            for (var constraint : table.constraints()) {
-                var key = constraint.foreign();
-                if (key != null
-                        && !InheritanceTree.isForReferencedPartition(table, constraint)
-                        && !ForeignKeyChecks.lockForLookup(transaction, key.table())) {
-                    return false;
-                }
-            }
-        }
-        return step.command() != Query.Command.DELETE
-                || catalog.referencing(table.oid()).stream()
-                        .allMatch(
-                                child -> ForeignKeyChecks.lockForLookup(transaction, child.oid()));
     }
 
     @Override
@@ -212,9 +184,16 @@ public final class StoredTables implements TableAccess {
                 execution.shared(
                         ForeignKeyChecks.class,
                         ForeignKeyChecks.class,
-                        () -> foreignKeys(execution));
+                        () -> writerChecks(execution));
         foreignKeys.beginWriting(plan.table());
-        var layout = layout(plan.table(), execution);
+        // The plan's descriptor may be adjusted to the rows of a fixed snapshot.
+        var stored = execution.catalog().ofWriters().relation(plan.table().oid());
+        var layout =
+                layout(
+                        stored != null && stored.version() == plan.table().version()
+                                ? stored
+                                : plan.table(),
+                        execution);
         if (plan.table().kind() == RelationKind.VIEW) {
             return new ViewRows(plan, foreignKeys, layout, execution);
         }
@@ -238,8 +217,14 @@ public final class StoredTables implements TableAccess {
                 layout(table, execution), rules, execution, numbers, foreignKeys(execution));
     }
 
+    /// Returns the checks for rows that DDL reads or writes.
     ForeignKeyChecks foreignKeys(Execution execution) {
-        return new ForeignKeyChecks(execution, layouts, numbers);
+        return new ForeignKeyChecks(execution, layouts, numbers, true);
+    }
+
+    /// Returns the checks for rows that a statement or a subscription writes.
+    ForeignKeyChecks writerChecks(Execution execution) {
+        return new ForeignKeyChecks(execution, layouts, numbers, false);
     }
 
     TableLayout layout(Relation table, Execution execution) {

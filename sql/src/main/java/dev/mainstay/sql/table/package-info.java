@@ -8,6 +8,7 @@
 /// - Values outside their rows: [LargeValues], [LargeValueWriter].
 /// - Scans: [ScanSource], [TableScan], [IndexScan], [IndexSeeks], [IndexRange], [ScanProjection],
 ///   [LastWrite], [EntryProjection], [RowBitmap], [TidScan].
+/// - Scans beside DDL that is newer than the snapshot: [FixedSnapshotScans].
 /// - Parallel scans: [KeyRangeSplitter], [CommittedTables].
 /// - GIN, GiST, hash and BRIN: [TokenScan], [FoundRows], [TokenIndexWriter], [IndexWriter],
 ///   [ExclusionCheck].
@@ -16,7 +17,8 @@
 ///   [TableWriter].
 /// - Constraints: [ForeignKeyChecks], [ParentCheck], [ReferentialActions], [KeyConversion],
 ///   [DeferrableKeys], [ConstraintViolations], [ReplicaIdentityChecks], [CurrentTables].
-/// - The index for the children of a key: [ForeignKeyIndex].
+/// - The index for the children of a key: [ForeignKeyIndex]. The values that an action sets:
+///   [KeyAssignments].
 /// - Triggers: [TableTriggers], [TransitionRows], [EventQueue], [TriggerColumns].
 /// - For subscriptions: [ReplicaWriter], [RowSearch], [SortedLoad]. For large loads: [StorageRows].
 /// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader], [IndexBuild], [KeySorter].

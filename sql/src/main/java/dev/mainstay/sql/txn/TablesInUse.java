@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiPredicate;
 
 /// The table locks of one transaction, and the checks that keep its snapshots consistent with them.
 /// Not thread-safe.
@@ -38,6 +37,12 @@ public final class TablesInUse {
 
     private boolean locksReads;
 
+    /// How many table locks were granted so far.
+    private long grants;
+
+    /// See [#adopted()].
+    private Set<Integer> adopted = Set.of();
+
     private final Map<Integer, AtomicLong> inserted = new HashMap<>();
 
     TablesInUse(Transaction transaction, ReplicatedStore store, ReadSet readSet) {
@@ -47,10 +52,36 @@ public final class TablesInUse {
         this.readSet = readSet;
     }
 
-    /// Takes ROW EXCLUSIVE on a table. Returns false if DDL has changed the table since the
-    /// snapshot.
+    /// Takes ROW EXCLUSIVE on a table, as [#lockForRows] does.
     public boolean lockForWriting(int relation) {
-        return use(relation, TableLockMode.ROW_EXCLUSIVE);
+        return lockForRows(relation, TableLockMode.ROW_EXCLUSIVE);
+    }
+
+    /// Locks a table whose newest rows a statement will lock or write. Returns false if DDL has
+    /// changed the table since the snapshot, so that the caller must read the catalog again. A
+    /// fixed snapshot adopts the table then, and later calls return true.
+    public boolean lockForRows(int relation, int mode) {
+        if (use(relation, mode) || adopted.contains(relation)) {
+            return true;
+        }
+        if (transaction.isolation() != Isolation.READ_COMMITTED) {
+            var more = new HashSet<>(adopted);
+            more.add(relation);
+            adopted = Set.copyOf(more);
+        }
+        return false;
+    }
+
+    /// Returns the tables that DDL has changed since a fixed snapshot, and whose newest rows the
+    /// transaction has locked or written.
+    public Set<Integer> adopted() {
+        return adopted;
+    }
+
+    /// Returns a number that grows with each table lock. While it stays the same, no DDL can have
+    /// changed a locked table in a way that matters to the lock's holder.
+    public long grants() {
+        return grants;
     }
 
     /// Returns whether a statement of this transaction has locked a table in order to write rows.
@@ -69,6 +100,7 @@ public final class TablesInUse {
             return false;
         }
         isLockNewer = true;
+        grants++;
         if (mode >= TableLockMode.SHARE && !store.allows(Feature.FENCED_LOCKS)) {
             renew(transaction.descriptorKey(relation));
         }
@@ -138,49 +170,33 @@ public final class TablesInUse {
         return transaction.isolation() == Isolation.READ_COMMITTED || isCurrent(relation);
     }
 
-    /// Prepares the scan of a table. Under SERIALIZABLE the table's descriptor joins the read set,
-    /// since DDL may move the rows to keys outside the ranges that were read.
+    /// Returns whether a table that was read stays locked until the transaction ends.
+    public boolean locksReads() {
+        return locksReads;
+    }
+
+    /// Locks a table for a scan, unless the statement has locked it at its start.
     public void beginScan(int relation) {
         if (locks.modes(request(relation, 0).key()) == 0) {
             var _ = lockForReading(relation);
         }
-        if (transaction.isolation() == Isolation.SERIALIZABLE) {
-            // Reading the key adds it to the read set.
-            var _ = transaction.get(transaction.descriptorKey(relation));
-        }
     }
 
-    /// Locks a table whose newest rows a statement will lock or write. Returns false if DDL has
-    /// changed the table since the snapshot.
+    /// Locks a relation. Returns false if DDL has changed it since the snapshot.
     public boolean use(int relation, int mode) {
         if ((checked.getOrDefault(relation, 0) & 1 << mode) != 0) {
             return true;
         }
         var _ = lock(relation, mode, LockWait.BLOCK);
         if (!isCurrent(relation)) {
-
             return false;
         }
         checked.merge(relation, 1 << mode, (a, b) -> a | b);
         return true;
     }
 
-    /// Lets [#use] pass for a locked table whose descriptor has changed in a harmless way. The
-    /// caller must plan with the newest descriptor.
-    ///
-    /// @param isHarmless compares the snapshot's version with the newest one
-    public boolean accept(int relation, int mode, BiPredicate<StoredRow, StoredRow> isHarmless) {
-        var descriptor = transaction.descriptorKey(relation);
-        var seen = transaction.getCommitted(descriptor);
-        var newest = StoredRow.of(store.record(descriptor));
-        boolean isAccepted = seen != null && newest != null && isHarmless.test(seen, newest);
-        if (isAccepted) {
-            checked.merge(relation, 1 << mode, (a, b) -> a | b);
-        }
-        return isAccepted;
-    }
-
-    private boolean isCurrent(int relation) {
+    /// Returns whether no other transaction has changed a relation since the snapshot.
+    public boolean isCurrent(int relation) {
         var descriptor = transaction.descriptorKey(relation);
         if (!isBehind() || transaction.hasWritten(descriptor)) {
             return true;
@@ -203,13 +219,18 @@ public final class TablesInUse {
     /// Under READ COMMITTED, replaces the current statement's snapshot if it may lack commits of
     /// earlier holders of its table locks. Returns whether it did.
     public boolean renewView() {
-        boolean isRenewed =
-                isLockNewer && transaction.isolation() == Isolation.READ_COMMITTED && isBehind();
+        boolean isRenewed = isLockNewer && isBehind() && replaceView();
         isLockNewer = false;
-        if (isRenewed) {
+        return isRenewed;
+    }
+
+    /// Under READ COMMITTED, gives the current statement a new snapshot. Returns whether it did.
+    public boolean replaceView() {
+        boolean isReplaced = transaction.isolation() == Isolation.READ_COMMITTED;
+        if (isReplaced) {
             transaction.snapshots().begin(store.open(), transaction.currentCommand());
         }
-        return isRenewed;
+        return isReplaced;
     }
 
     /// Whether this node has applied anything since the current snapshot.

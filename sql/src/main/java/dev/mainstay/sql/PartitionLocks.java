@@ -1,0 +1,84 @@
+package dev.mainstay.sql;
+
+import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.plan.PartitionPruning;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.plan.tree.PlanTree;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+
+import java.util.List;
+import java.util.Map;
+
+/// The locks of a statement that writes or locks rows, and chooses among too many partitions to
+/// lock them all. Just before it runs, it locks those that its arguments leave. So it can still be
+/// planned again if DDL has changed one of them.
+///
+/// @param modes the lock mode of each partition that the generic plan has
+record PartitionLocks(Map<Integer, Integer> modes, PlannedStatement.Analysis statement) {
+
+    /// Takes the locks. Returns false if the statement must be planned again. The execution's `Env`
+    /// has the catalog for that then.
+    boolean take(Plan.Statement plan, Execution execution) {
+        var tables = execution.transaction().tables();
+        long grants = tables.grants();
+        int adopted = tables.adopted().size();
+        lockBelow(plan.root(), execution);
+        plan.subPlans().forEach(part -> lockBelow(part, execution));
+        if (grants == tables.grants() && adopted == tables.adopted().size()) {
+            return true;
+        }
+        var _ = tables.renewView();
+        var newest = execution.env().newestCatalog();
+        execution.env().overrideCatalog(newest);
+        return newest.epoch() == plan.catalogEpoch();
+    }
+
+    private void lockBelow(Plan step, Execution execution) {
+        switch (step) {
+            case Plan.SeqScan scan -> lock(scan.table(), execution);
+            case Plan.IndexScan scan -> lock(scan.table(), execution);
+            case Plan.Children children ->
+                    unpruned(children, execution).forEach(input -> lockBelow(input, execution));
+            default -> PlanTree.inputs(step).forEach(input -> lockBelow(input, execution));
+        }
+    }
+
+    private void lock(Relation leaf, Execution execution) {
+        for (var table : InheritanceTree.withAncestors(execution.catalog(), leaf).reversed()) {
+            var mode = modes.get(table.oid());
+            if (mode != null) {
+                var _ = execution.transaction().tables().lockForRows(table.oid(), mode);
+            }
+        }
+    }
+
+    private static List<Plan> unpruned(Plan.Children step, Execution execution) {
+        var pruning = step.pruning();
+        if (pruning == null
+                || pruning.filter().expressions().stream()
+                        .anyMatch(value -> ExprTree.contains(value, PartitionLocks::needsRows))) {
+            return step.inputs();
+        }
+        return new PartitionPruning(
+                        pruning.map(),
+                        value ->
+                                Evaluators.compile(value, execution)
+                                        .value(Evaluator.NO_ROW, Evaluator.NO_ROW),
+                        execution.formats().timeZone())
+                .matching(pruning.filter()).stream()
+                        .map(position -> pruning.inputs()[position])
+                        .filter(input -> input >= 0)
+                        .mapToObj(step.inputs()::get)
+                        .toList();
+    }
+
+    private static boolean needsRows(Expr node) {
+        return node instanceof Expr.SubPlan
+                || (node instanceof Expr.Param parameter && parameter.isExecution());
+    }
+}

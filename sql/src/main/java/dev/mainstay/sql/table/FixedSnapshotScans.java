@@ -1,0 +1,121 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.catalog.CatalogCodec;
+import dev.mainstay.sql.catalog.NewestCatalog;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.KeyCursor;
+import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.Transaction;
+
+import org.jspecify.annotations.Nullable;
+
+/// What a scan under REPEATABLE READ or SERIALIZABLE must do about DDL that is newer than its
+/// snapshot. [NewestCatalog] has chosen the storage that the scan reads.
+final class FixedSnapshotScans {
+    private FixedSnapshotScans() {}
+
+    /// Adds the descriptor to the read set of SERIALIZABLE if other transactions may change the
+    /// table's rows outside the scanned ranges. That is so if writers no longer maintain the
+    /// scanned storage, or if no lock keeps such DDL away.
+    static void recordDescriptor(
+            Relation table, Relation.@Nullable Index index, Transaction transaction) {
+        if (transaction.isolation() == Isolation.SERIALIZABLE
+                && !transaction.isReadOnly()
+                && !(transaction.tables().locksReads()
+                        && isMaintained(table, index, transaction))) {
+            var _ = transaction.get(transaction.descriptorKey(table.oid()));
+        }
+    }
+
+    private static boolean isMaintained(
+            Relation table, Relation.@Nullable Index index, Transaction transaction) {
+        if (transaction.tables().isCurrent(table.oid())) {
+            return true;
+        }
+        var key = transaction.descriptorKey(table.oid());
+        var newest = decode(key, transaction.getNewest(key));
+        var seen = decode(key, transaction.getCommitted(key));
+        return newest != null
+                && newest.storage() == table.storage()
+                && (seen == null || seen.storage() == table.storage())
+                && (index == null
+                        || index.holdsRows()
+                        || newest.indexes().stream()
+                                .anyMatch(
+                                        now -> now.storage() == index.storage() && now.isValid()));
+    }
+
+    /// Returns whether a table shows only the transaction's own rows, because it was created or
+    /// truncated after the snapshot. The snapshot may hold some of the other rows, since loads
+    /// store rows before they commit.
+    ///
+    /// Throws 40001 if a rewrite has moved the snapshot's rows. PostgreSQL shows an empty table,
+    /// and so loses the transaction's updates.
+    static boolean showsOnlyOwnRows(Relation table, Transaction transaction) {
+        if (!transaction.tables().adopted().contains(table.oid())
+                || transaction.isPrivate(TableLayout.prefix(table.storage()))) {
+            return false;
+        }
+        var key = transaction.descriptorKey(table.oid());
+        var seen = decode(key, transaction.getCommitted(key));
+        if (seen != null && NewestCatalog.isRewritten(seen, table) && hasRows(seen, transaction)) {
+            throw new SqlException(
+                    SqlState.T_R_SERIALIZATION_FAILURE,
+                    "could not serialize access due to a rewrite of table \"%s\""
+                            .formatted(table.name()));
+        }
+        return seen == null || seen.storage() != table.storage();
+    }
+
+    private static boolean hasRows(Relation table, Transaction transaction) {
+        var from = TableLayout.prefix(table.storage());
+        try (var rows = transaction.scanCommitted(from, IndexKeys.endOfPrefix(from))) {
+            return rows.next();
+        }
+    }
+
+    private static @Nullable Relation decode(byte[] key, @Nullable StoredRow row) {
+        return row == null ? null : (Relation) CatalogCodec.decode(key, row.value(), row.offset());
+    }
+
+    /// Leaves the committed rows out of a cursor.
+    record OwnRows(KeyCursor all) implements KeyCursor {
+        @Override
+        public boolean next() {
+            while (all.next()) {
+                if (all.revision() == 0) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        @Override
+        public byte[] key() {
+            return all.key();
+        }
+
+        @Override
+        public byte[] value() {
+            return all.value();
+        }
+
+        @Override
+        public int valueOffset() {
+            return all.valueOffset();
+        }
+
+        @Override
+        public long revision() {
+            return 0;
+        }
+
+        @Override
+        public void close() {
+            all.close();
+        }
+    }
+}
