@@ -3,6 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.ast.TableElement.ForeignKey;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
@@ -22,6 +23,7 @@ import dev.mainstay.sql.type.Oids;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -227,6 +229,21 @@ final class ForeignKeyDdl {
         }
     }
 
+    /// Returns the tables that refer to a table, the one with the oldest key first. PostgreSQL
+    /// locks them in this order.
+    static List<Relation> referencingInLockOrder(CatalogView catalog, int table) {
+        return catalog.referencing(table).stream()
+                .sorted(Comparator.comparingLong(other -> oldestKey(other, table)))
+                .toList();
+    }
+
+    private static long oldestKey(Relation table, int referenced) {
+        return ReferencedPartitions.keysTo(table, referenced).stream()
+                .mapToLong(key -> Integer.toUnsignedLong(key.oid()))
+                .min()
+                .orElseThrow();
+    }
+
     /// A foreign key, and the table that has it.
     record Owned(int child, Relation.Constraint constraint) {}
 
@@ -243,7 +260,7 @@ final class ForeignKeyDdl {
                 found.add(new Owned(table.oid(), constraint));
             }
         }
-        for (var child : ddl.view().referencing(table.oid())) {
+        for (var child : referencingInLockOrder(ddl.view(), table.oid())) {
             for (var constraint : child.constraints()) {
                 if (child.oid() != table.oid() && refersTo(constraint, table, changed)) {
                     ddl.lock(child, mode);

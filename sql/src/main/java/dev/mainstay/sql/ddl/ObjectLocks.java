@@ -66,6 +66,9 @@ final class ObjectLocks {
 
     /// Locks a relation that the statement is about to change.
     void lock(Relation relation, int mode) {
+        if (mode == TableLockMode.SHARE) {
+            awaitOtherSharers(relation);
+        }
         transaction.tables().lock(relation.oid(), mode, LockWait.BLOCK);
         lockedRelations.add(relation.oid());
         if (mode == TableLockMode.ACCESS_EXCLUSIVE) {
@@ -78,6 +81,23 @@ final class ObjectLocks {
             // A new foreign key does not change the referenced table. A new revision of its
             // descriptor stops writers with an older snapshot, which do not know of the key.
             editor.put(present);
+        }
+    }
+
+    /// Takes SHARE together with the descriptor's lock. SHARE does not conflict with itself, so a
+    /// second CREATE INDEX waits for the descriptor. It must not hold SHARE meanwhile, or the first
+    /// transaction would deadlock as soon as it writes or alters the table.
+    private void awaitOtherSharers(Relation relation) {
+        var descriptor = transaction.descriptorKey(relation.oid());
+        int mark = transaction.mark();
+        while (true) {
+            transaction.tables().lock(relation.oid(), TableLockMode.SHARE, LockWait.BLOCK);
+            if (transaction.lock(descriptor, RowLockMode.NO_KEY_UPDATE, LockWait.NEVER)) {
+                transaction.release(mark);
+                return;
+            }
+            transaction.rollbackTo(mark);
+            transaction.writerLocks().awaitOwnerOfKey(descriptor, RowLockMode.NO_KEY_UPDATE);
         }
     }
 

@@ -76,13 +76,13 @@ final class RecursiveAlter {
             case AlterTableCmd.AddColumn _,
                     AlterTableCmd.DropColumn _,
                     AlterTableCmd.AlterColumnType _,
-                    AlterTableCmd.SetNotNull _,
                     AlterTableCmd.DropNotNull _,
                     AlterTableCmd.ColumnDefault _,
                     AlterTableCmd.SetStatistics _,
                     AlterTableCmd.SetStorage _,
                     AlterTableCmd.DropExpression _ ->
                     true;
+            case AlterTableCmd.SetNotNull(var name) -> !isNotNullInAllPartitions(name);
             case AlterTableCmd.AddConstraint(var constraint) ->
                     constraint.fk() == null && !addsIndexOnly(action);
             case AlterTableCmd.DropConstraint drop -> isInheritable(drop.name());
@@ -91,6 +91,11 @@ final class RecursiveAlter {
                     trigger.name() == null && root.kind() == RelationKind.PARTITIONED_TABLE;
             default -> false;
         };
+    }
+
+    private boolean isNotNullInAllPartitions(String name) {
+        var column = root.column(name);
+        return actions.size() == 1 && root.isPartitioned() && column != null && column.isNotNull();
     }
 
     private static boolean addsIndexOnly(AlterTableCmd action) {

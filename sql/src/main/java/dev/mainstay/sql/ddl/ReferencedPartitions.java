@@ -89,7 +89,7 @@ final class ReferencedPartitions {
 
     /// Extends the foreign keys that refer to a partitioned table to its new partition.
     void extend(int parent, int partition) {
-        for (var other : ddl.view().referencing(parent)) {
+        for (var other : ForeignKeyDdl.referencingInLockOrder(ddl.view(), parent)) {
             var keys =
                     keysTo(other, parent).stream()
                             .filter(key ->
@@ -106,7 +106,7 @@ final class ReferencedPartitions {
         }
     }
 
-    private static List<Constraint> keysTo(Relation table, int referenced) {
+    static List<Constraint> keysTo(Relation table, int referenced) {
         return table.constraints().stream()
                 .filter(key -> key.foreign() != null && key.foreign().table() == referenced)
                 .toList();
@@ -120,7 +120,7 @@ final class ReferencedPartitions {
         forEachKeyTo(
                 partition,
                 (table, key) -> {
-                    ddl.lock(table, TableLockMode.SHARE);
+                    ddl.locks.lockShared(table, TableLockMode.SHARE);
                     InheritanceTree.withAllDescendants(ddl.view(), table)
                             .forEach(one -> ddl.locks.lockShared(one, modeBelow));
                     ddl.rewrite().checkUnreferenced(ddl.rewriteContext(), table, key);
@@ -141,7 +141,7 @@ final class ReferencedPartitions {
     }
 
     private void forEachKeyTo(Relation partition, BiConsumer<Relation, Constraint> action) {
-        for (var table : ddl.view().referencing(partition.oid())) {
+        for (var table : ForeignKeyDdl.referencingInLockOrder(ddl.view(), partition.oid())) {
             for (var key : keysTo(table, partition.oid())) {
                 if (InheritanceTree.isForReferencedPartition(table, key)) {
                     action.accept(table, key);
