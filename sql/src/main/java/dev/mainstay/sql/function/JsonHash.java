@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
@@ -26,6 +27,7 @@ final class JsonHash {
     }
 
     private void add(Json value) {
+Interrupts.check();
         switch (value) {
             case Json.Null _ -> mix(1);
             case Json.Bool bool -> mix(bool.value() ? 2 : 4);

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.row;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Json;
 
@@ -19,6 +20,7 @@ final class JsonbKeys {
     }
 
     private static void value(KeyBuilder sink, Json json, Collator collator) {
+Interrupts.check();
         switch (json) {
             case Json.Null _ -> sink.int1(1);
             case Json.Text(var text) -> CollatedKeys.write(sink.int1(2), text, collator);

@@ -154,6 +154,7 @@ public record ArrayCodec(PgType element) implements Codec {
         var codec = left.elementType().codec();
         int end = Math.min(left.elements().length, right.elements().length);
         for (int i = 0; i < end; i++) {
+Interrupts.check();
             var x = left.elements()[i];
             var y = right.elements()[i];
             int order = x == null || y == null ? nulls(x, y) : codec.compare(x, y, collator);
@@ -188,6 +189,7 @@ public record ArrayCodec(PgType element) implements Codec {
         var array = (PgArray) value;
         int hash = 1;
         for (var part : array.elements()) {
+Interrupts.check();
             hash =
                     31 * hash
                             + (part == null ? 0 : array.elementType().codec().hash(part, collator));

@@ -11,8 +11,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Comparison, sort keys and case conversion for one locale. The only class that uses ICU4J.
-/// Thread-safe.
+/// Comparison, sort keys and case conversion for one locale. Thread-safe.
 public final class IcuLocale {
 
     private static final Map<String, IcuLocale> OPEN = new ConcurrentHashMap<>();
@@ -53,7 +52,7 @@ public final class IcuLocale {
     }
 
     int compare(String a, String b) {
-        return collator().compare(a, b);
+        return collator().compare(CheckedChars.of(a), CheckedChars.of(b));
     }
 
     byte[] sortKey(String text) {

@@ -45,11 +45,13 @@ public sealed interface Json extends Comparable<Json> {
 
         @Override
         public boolean equals(@Nullable Object other) {
+Interrupts.check();
             return other instanceof Array a && Arrays.equals(elements, a.elements);
         }
 
         @Override
         public int hashCode() {
+Interrupts.check();
             return Arrays.hashCode(elements);
         }
     }
@@ -86,6 +88,7 @@ public sealed interface Json extends Comparable<Json> {
 
         @Override
         public boolean equals(@Nullable Object other) {
+Interrupts.check();
             return other instanceof Members o
                     && Arrays.equals(keys(), o.keys())
                     && Arrays.equals(values(), o.values());
@@ -93,6 +96,7 @@ public sealed interface Json extends Comparable<Json> {
 
         @Override
         public int hashCode() {
+Interrupts.check();
             return Arrays.hashCode(keys()) * 31 + Arrays.hashCode(values());
         }
     }
@@ -149,6 +153,7 @@ public sealed interface Json extends Comparable<Json> {
     }
 
     private int compareInside(Json other, Collator collator) {
+Interrupts.check();
         return switch (this) {
             case Text a when other instanceof Text b -> collator.compare(a.value, b.value);
             case Numeral a when other instanceof Numeral b -> a.value.compareTo(b.value);

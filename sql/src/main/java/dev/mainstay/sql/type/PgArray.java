@@ -29,6 +29,7 @@ public record PgArray(
 
     @Override
     public boolean equals(@Nullable Object other) {
+Interrupts.check();
         return other instanceof PgArray a
                 && Arrays.equals(lengths, a.lengths)
                 && Arrays.equals(lowerBounds, a.lowerBounds)
@@ -37,6 +38,7 @@ public record PgArray(
 
     @Override
     public int hashCode() {
+Interrupts.check();
         return Arrays.hashCode(elements);
     }
 }

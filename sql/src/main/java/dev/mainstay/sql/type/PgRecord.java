@@ -48,6 +48,7 @@ public record PgRecord(int typeOid, List<PgType> types, @Nullable Object[] field
 
     @Override
     public boolean equals(@Nullable Object other) {
+Interrupts.check();
         return other instanceof PgRecord r
                 && typeOid == r.typeOid
                 && Arrays.equals(fields, r.fields);
@@ -55,6 +56,7 @@ public record PgRecord(int typeOid, List<PgType> types, @Nullable Object[] field
 
     @Override
     public int hashCode() {
+Interrupts.check();
         return Arrays.hashCode(fields);
     }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.PgRange.Bound;
@@ -12,6 +13,7 @@ public record RangeOrder(PgType element, boolean isDiscrete) {
     /// Compares two bounds. An exclusive lower bound lies just after its value, and an exclusive
     /// upper bound just before it.
     public int compare(Bound a, Bound b) {
+Interrupts.check();
         if (a.isInfinite() || b.isInfinite()) {
             int left = !a.isInfinite() ? 0 : a.isLower() ? -1 : 1;
             int right = !b.isInfinite() ? 0 : b.isLower() ? -1 : 1;

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.CheckedByteStream;
@@ -174,6 +175,7 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
     /// Compares two rows by their first field that differs. Throws 42804 if their types differ up
     /// to there.
     public static int compareFields(PgRecord a, PgRecord b, FieldOrder fields) {
+Interrupts.check();
         var left = a.withoutDropped();
         var right = b.withoutDropped();
         int end = Math.min(left.fields().length, right.fields().length);
@@ -211,6 +213,7 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
 
     @Override
     public int hash(Object value, Collator collator) {
+Interrupts.check();
         var row = ((PgRecord) value).withoutDropped();
         int hash = 1;
         for (int i = 0; i < row.fields().length; i++) {

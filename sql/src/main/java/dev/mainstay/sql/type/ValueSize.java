@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.Interrupts;
 import org.jspecify.annotations.Nullable;
 
 /// Estimates the heap size of values.
@@ -30,8 +31,8 @@ public final class ValueSize {
             case byte[] bytes -> HEADER + bytes.length;
             case Object[] values -> of(values);
             case RowId id -> OTHER + of(id.key());
-            case PgArray array -> OTHER + of(array.elements());
-            case PgRecord row -> OTHER + of(row.fields());
+            case PgArray array -> ofParts(array.elements());
+case PgRecord row -> ofParts(row.fields());
             case Hstore pairs -> HEADER + of(pairs.keys()) + of(pairs.values());
             case Json json -> ofJson(json);
             case TsVector vector -> 2 * OTHER + vector.bytes().length + 8L * vector.size();
@@ -40,7 +41,14 @@ public final class ValueSize {
         };
     }
 
-    private static long ofJson(Json json) {
+    private static long ofParts(@Nullable Object[] parts) {
+// Parts can be shared, so the walk can be much longer than the value's memory suggests.
+Interrupts.check();
+return OTHER + of(parts);
+}
+
+private static long ofJson(Json json) {
+Interrupts.check();
         return switch (json) {
             case Json.Text(String text) -> HEADER + of(text);
             case Json.Array(Json[] elements) -> HEADER + of(elements);

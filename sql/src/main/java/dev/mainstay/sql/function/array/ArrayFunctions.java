@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.array;
 
+import dev.mainstay.sql.error.Interrupts;
 import static dev.mainstay.sql.function.StrictArguments.array;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 
@@ -91,6 +92,7 @@ public final class ArrayFunctions {
             return false;
         }
         for (var element : array.elements()) {
+Interrupts.check();
             if (element != null && codec.compare(element, wanted) == 0) {
                 return true;
             }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.array;
 
+import dev.mainstay.sql.error.Interrupts;
 import static dev.mainstay.sql.function.StrictArguments.array;
 
 import dev.mainstay.sql.error.CheckedList;
@@ -40,6 +41,7 @@ public final class ElementFunctions {
     }
 
     private static boolean isEqual(PgArray array, int index, @Nullable Object wanted) {
+Interrupts.check();
         return array.elementType().codec().isEqual(array.elements()[index], wanted);
     }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.json;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Aggregate;
@@ -37,6 +38,7 @@ final class JsonAggregates {
     }
 
     private static long sizeOf(Json value) {
+Interrupts.check();
         return switch (value) {
             case Json.Text text -> VALUE_BYTES + text.value().length();
             case Json.Array array -> VALUE_BYTES + sizeOf(array.elements());

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.json;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.json.JsonNode;
 import dev.mainstay.sql.type.json.JsonNode.Kind;
@@ -61,6 +62,7 @@ sealed interface JsonSource {
 
         @Override
         public @Nullable JsonSource get(String key) {
+Interrupts.check();
             int index = node.keys().lastIndexOf(key);
             return index < 0 ? null : new OfText(node.values().get(index), input);
         }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.json;
 
+import dev.mainstay.sql.error.Interrupts;
 import static dev.mainstay.sql.function.StrictArguments.array;
 import static dev.mainstay.sql.function.StrictArguments.text;
 import static dev.mainstay.sql.function.json.JsonbFunctions.json;
@@ -27,6 +28,7 @@ final class JsonbPredicates {
     }
 
     private static boolean exists(Json value, String key) {
+Interrupts.check();
         return switch (value) {
             case Json.Members members -> members.indexOf(key) >= 0;
             case Json.Array array -> {
@@ -70,6 +72,7 @@ final class JsonbPredicates {
     }
 
     private static boolean isWithin(Json value, Json part) {
+Interrupts.check();
         return switch (part) {
             case Json.Members wanted ->
                     value instanceof Json.Members members && containsAll(members, wanted);

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.number;
 
+import dev.mainstay.sql.error.Interrupts;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.StrictArguments.numeric;
@@ -19,7 +20,9 @@ public final class NumericFunctions {
     /// The largest number whose factorial fits a numeric.
     private static final int MAX_FACTORIAL = 32_177;
 
-    private static final Numeric TEN = Numeric.of(10);
+    private static final int QUICK_GCD_BITS = 20_000;
+
+private static final Numeric TEN = Numeric.of(10);
 
     private NumericFunctions() {}
 
@@ -89,10 +92,24 @@ public final class NumericFunctions {
             return Numeric.NAN;
         }
         int scale = Math.max(a.scale(), b.scale());
-        return Numeric.of(a.round(scale).unscaled().gcd(b.round(scale).unscaled()), scale);
+        return Numeric.of(gcd(a.round(scale).unscaled(), b.round(scale).unscaled()), scale);
     }
 
-    private static Numeric lcm(Numeric a, Numeric b) {
+    /// Takes Euclid's steps while the numbers are long, because `BigInteger.gcd` takes quadratic time
+/// and cannot be interrupted.
+private static BigInteger gcd(BigInteger a, BigInteger b) {
+var x = a.abs();
+var y = b.abs();
+while (y.bitLength() > QUICK_GCD_BITS) {
+Interrupts.check();
+var rest = x.mod(y);
+x = y;
+y = rest;
+}
+return x.gcd(y);
+}
+
+private static Numeric lcm(Numeric a, Numeric b) {
         if (!a.isFinite() || !b.isFinite()) {
             return Numeric.NAN;
         }
@@ -102,7 +119,7 @@ public final class NumericFunctions {
         }
         var x = a.round(scale).unscaled();
         var y = b.round(scale).unscaled();
-        return Numeric.of(x.divide(x.gcd(y)).multiply(y).abs(), scale);
+        return Numeric.of(x.divide(gcd(x, y)).multiply(y).abs(), scale);
     }
 
     private static Numeric factorial(long value) {

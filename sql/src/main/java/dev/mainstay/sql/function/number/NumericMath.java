@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.number;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Numeric;
@@ -95,10 +96,12 @@ public final class NumericMath {
         var sum = BigDecimal.ONE;
         var term = BigDecimal.ONE;
         for (int i = 1; term.abs().compareTo(end) > 0; i++) {
+Interrupts.check();
             term = term.multiply(x, exact).divide(BigDecimal.valueOf(i), exact);
             sum = sum.add(term, exact);
         }
         for (int i = 0; i < halvings; i++) {
+Interrupts.check();
             sum = sum.multiply(sum, exact);
         }
         return sum;

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.number;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Numeric;
@@ -91,6 +92,7 @@ final class NumericPower {
         var square = base;
         var result = BigDecimal.ONE;
         for (long rest = exponent; ; ) {
+Interrupts.check();
             if ((rest & 1) != 0) {
                 result = result.multiply(square, precision);
             }

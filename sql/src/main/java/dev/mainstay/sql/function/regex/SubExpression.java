@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.regex;
 
+import dev.mainstay.sql.error.Interrupts;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -48,6 +49,7 @@ sealed interface SubExpression {
         }
 
         private void count() {
+Interrupts.check();
             if (++steps > MAX_STEPS) {
                 throw RegexErrors.tooComplex();
             }

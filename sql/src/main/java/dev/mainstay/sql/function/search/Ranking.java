@@ -88,7 +88,10 @@ final class Ranking {
             return 0;
         }
         var operands = new TreeMap<Bytes, TsQuery.Operand>();
-        query.operands().forEach(operand -> operands.putIfAbsent(operand.utf8(), operand));
+        var all = query.operands();
+// Of a word that occurs with and without a prefix mark, the one that sorts first counts.
+new PostgresSort<>(all, Comparator.comparing(TsQuery.Operand::utf8)).sort(0, all.size());
+all.forEach(operand -> operands.putIfAbsent(operand.utf8(), operand));
         boolean needsAll =
                 query.root() instanceof TsQuery.Binary binary
                         && binary.operator() != TsQuery.Operator.OR;

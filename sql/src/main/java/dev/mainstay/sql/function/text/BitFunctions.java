@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.text;
 
+import dev.mainstay.sql.type.SubstringSearch;
 import static dev.mainstay.sql.function.StrictArguments.bool;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.int8;
@@ -73,16 +74,8 @@ public final class BitFunctions {
     }
 
     private static int position(BitString value, BitString part) {
-        for (int i = 0; i + part.length() <= value.length(); i++) {
-            int matched = 0;
-            while (matched < part.length() && value.isSet(i + matched) == part.isSet(matched)) {
-                matched++;
-            }
-            if (matched == part.length()) {
-                return value.length() == 0 ? 0 : i + 1;
-            }
-        }
-        return 0;
+        if (value.length() == 0) { return 0; }
+return 1 + SubstringSearch.indexOf(i -> value.isSet(i) ? 1 : 0, value.length(), i -> part.isSet(i) ? 1 : 0, part.length(), 0);
     }
 
     @FunctionalInterface

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.text;
 
+import dev.mainstay.sql.type.SubstringSearch;
 import static dev.mainstay.sql.function.StrictArguments.bytes;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.int8;
@@ -50,12 +51,7 @@ public final class ByteFunctions {
     }
 
     private static int position(byte[] bytes, byte[] part) {
-        for (int i = 0; i + part.length <= bytes.length; i++) {
-            if (Arrays.equals(bytes, i, i + part.length, part, 0, part.length)) {
-                return i + 1;
-            }
-        }
-        return 0;
+        return SubstringSearch.indexOf(i -> bytes[i], bytes.length, i -> part[i], part.length, 0) + 1;
     }
 
     private static void registerParts(Builtins builtins) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.text;
 
+import dev.mainstay.sql.type.SubstringSearch;
 import static dev.mainstay.sql.function.StrictArguments.array;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
@@ -110,7 +111,7 @@ public final class ConcatFunctions {
         }
         int start = 0;
         while (!delimiter.isEmpty()) {
-            int end = text.indexOf(delimiter, start);
+            int end = SubstringSearch.indexOf(text, delimiter, start);
             if (end < 0) {
                 break;
             }

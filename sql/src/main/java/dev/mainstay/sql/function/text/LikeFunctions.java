@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.text;
 
+import dev.mainstay.sql.error.Interrupts;
 import static dev.mainstay.sql.function.StrictArguments.bytes;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
@@ -88,6 +89,7 @@ public final class LikeFunctions {
 
     /// Returns the next index at which the pattern after the last `%` could match, or -1.
     private static int retry(String text, int last, String pattern, int p) {
+Interrupts.check();
         char wanted = p < pattern.length() ? pattern.charAt(p) : '_';
         return wanted == '_' || wanted == '%' || wanted == '\\'
                 ? last + Character.charCount(text.codePointAt(last))

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.text;
 
+import dev.mainstay.sql.error.Interrupts;
 import static dev.mainstay.sql.function.StrictArguments.bytes;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.text;
@@ -51,6 +52,7 @@ public final class PaddingFunctions {
         int start = 0;
         int end = text.length();
         while (isLeft && start < end) {
+Interrupts.check();
             int c = text.codePointAt(start);
             if (set.indexOf(c) < 0) {
                 break;
@@ -58,6 +60,7 @@ public final class PaddingFunctions {
             start += Character.charCount(c);
         }
         while (isRight && start < end) {
+Interrupts.check();
             int c = text.codePointBefore(end);
             if (set.indexOf(c) < 0) {
                 break;
@@ -83,6 +86,7 @@ public final class PaddingFunctions {
     }
 
     private static boolean contains(Bytes set, byte wanted) {
+Interrupts.check();
         for (byte b : set.bytes()) {
             if (b == wanted) {
                 return true;

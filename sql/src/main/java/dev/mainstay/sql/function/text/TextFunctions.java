@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.text;
 
+import dev.mainstay.sql.type.SubstringSearch;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.StrictArguments.text;
@@ -107,24 +108,32 @@ public final class TextFunctions {
 
     /// Returns the position of `part` in characters, counted from 1, or 0 if it is not found.
     private static int position(String text, String part) {
-        int at = text.indexOf(part);
+        int at = SubstringSearch.indexOf(text, part, 0);
         return at < 0 ? 0 : text.codePointCount(0, at) + 1;
     }
 
     private static String replace(String text, String from, String to) {
-        if (from.isEmpty()) {
-            return text;
-        }
-        long longest = text.length() / from.length() * (long) (to.length() - from.length());
-        if (longest > text.length()) {
-            // The result may be much longer, so the matches are counted first.
-            int count = 0;
-            for (int at = text.indexOf(from); at >= 0; count++) {
-                at = text.indexOf(from, at + from.length());
-            }
-            ValueLimit.check(text.length() + count * (long) (to.length() - from.length()));
-        }
-        return text.replace(from, to);
+        int count = from.isEmpty() ? 0 : count(text, from);
+if (count == 0) { return text; }
+long length = text.length() + count * (long) (to.length() - from.length());
+ValueLimit.checkExact(length, text, to);
+var result = new StringBuilder((int) length);
+int start = 0;
+for (int i = 0; i < count; i++) {
+int end = SubstringSearch.indexOf(text, from, start);
+result.append(text, start, end).append(to);
+start = end + from.length();
+}
+return result.append(text, start, text.length()).toString();
+}
+
+/// Counts the occurrences of a part that is not empty, from the left and without overlaps.
+private static int count(String text, String part) {
+int count = 0;
+for (int at = SubstringSearch.indexOf(text, part, 0); at >= 0; count++) {
+at = SubstringSearch.indexOf(text, part, at + part.length());
+}
+return count;
     }
 
     /// Replaces each character of `from` with the one at the same index in `to`, or removes it if
@@ -191,7 +200,7 @@ public final class TextFunctions {
     private static String fieldFromStart(String text, String delimiter, int number) {
         int start = 0;
         for (int i = 1; ; i++) {
-            int end = text.indexOf(delimiter, start);
+            int end = SubstringSearch.indexOf(text, delimiter, start);
             if (i == number) {
                 return end < 0 ? text.substring(start) : text.substring(start, end);
             }
@@ -204,11 +213,8 @@ public final class TextFunctions {
 
     /// Delimiters are found from the left, which matters when they overlap.
     private static String fieldFromEnd(String text, String delimiter, int number) {
-        int fields = 1;
-        for (int at = text.indexOf(delimiter); at >= 0; fields++) {
-            at = text.indexOf(delimiter, at + delimiter.length());
-        }
-        int fromStart = fields + number + 1;
+        int fields = count(text, delimiter) + 1;
+int fromStart = fields + number + 1;
         return fromStart < 1 ? "" : fieldFromStart(text, delimiter, fromStart);
     }
 }

@@ -1,11 +1,12 @@
 package dev.mainstay.sql.function.text;
 
+import dev.mainstay.sql.type.CheckedChars;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
-import java.text.Normalizer;
+import com.ibm.icu.text.Normalizer2;
 import java.util.HexFormat;
 import java.util.Locale;
 
@@ -18,18 +19,24 @@ public final class UnicodeFunctions {
         builtins.one("unistr", (_, a) -> new Escapes(text(a)).decode())
                 .two(
                         "unicode_normalize_func",
-                        (_, a, b) -> Normalizer.normalize(text(a), form(text(b))))
+                        (_, a, b) -> normalize(text(a), form(text(b))))
                 .two(
                         "unicode_is_normalized",
-                        (_, a, b) -> Normalizer.isNormalized(text(a), form(text(b))));
+                        (_, a, b) -> form(text(b)).isNormalized(CheckedChars.of(text(a))));
     }
 
-    private static Normalizer.Form form(String name) {
+    private static String normalize(String text, Normalizer2 form) {
+return form.normalize(CheckedChars.of(text));
+}
+
+/// Returns a normalizer of ICU. Ordering a run of combining marks takes quadratic time, and the
+/// JDK's normalizer cannot be interrupted.
+private static Normalizer2 form(String name) {
         return switch (name.toUpperCase(Locale.ROOT)) {
-            case "NFC" -> Normalizer.Form.NFC;
-            case "NFD" -> Normalizer.Form.NFD;
-            case "NFKC" -> Normalizer.Form.NFKC;
-            case "NFKD" -> Normalizer.Form.NFKD;
+            case "NFC" -> Normalizer2.getNFCInstance();
+            case "NFD" -> Normalizer2.getNFDInstance();
+            case "NFKC" -> Normalizer2.getNFKCInstance();
+            case "NFKD" -> Normalizer2.getNFKDInstance();
             default -> throw TextErrors.invalid("invalid normalization form: " + name);
         };
     }

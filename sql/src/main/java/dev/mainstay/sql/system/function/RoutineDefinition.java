@@ -1,5 +1,6 @@
 package dev.mainstay.sql.system.function;
 
+import dev.mainstay.sql.type.SubstringSearch;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.kind.RoutineKind;
@@ -99,7 +100,7 @@ final class RoutineDefinition {
     /// Appends the body in dollar quotes, with a tag that the body does not contain.
     private void body(String tag) {
         var quote = new StringBuilder("$").append(tag);
-        while (routine.source().contains(quote)) {
+        while (SubstringSearch.indexOf(routine.source(), quote.toString(), 0) >= 0) {
             quote.append('x');
         }
         quote.append('$');
