@@ -6,10 +6,12 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The state that all query levels of one statement share: the catalog, the search path, the
 /// parameters, and the type and overload rules that depend only on these. It belongs to one thread.
@@ -33,6 +35,9 @@ final class AnalysisState {
 
     /// The call in a CALL statement, which alone may name a procedure.
     @Nullable FuncCall procedureCall;
+
+    /// How many expressions enclose the one that is being analyzed.
+    int expressionDepth;
 
     /// Whether a view in FROM is replaced by its query; see [Analyzer#forDefinitions].
     final boolean expandsViews;

@@ -11,11 +11,13 @@ import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// The entry point of parse analysis: turns one statement's syntax tree into a [Query], or one
 /// expression into an [Expr]. Use an instance for one statement only, because it remembers the
@@ -279,8 +281,8 @@ public final class Analyzer {
         });
     }
 
-    /// Turns a stack overflow into SQLSTATE 54001. Only the thread's stack limits how deeply a
-    /// query nests, and an aborted analysis leaves no shared state behind.
+    /// Turns a stack overflow into SQLSTATE 54001. Only the thread's stack limits how deeply views
+    /// and subqueries nest, and an aborted analysis leaves no shared state behind.
     private static <T> T guarded(Supplier<T> work) {
         try {
             return work.get();

@@ -8,7 +8,9 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Nesting;
 import dev.mainstay.sql.type.Oids;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +37,19 @@ final class ExpressionAnalyzer {
     /// Analyzes an expression in the scope's current clause.
     static Expr analyze(QueryScope scope, Expression expression) {
         Interrupts.check();
+        var analysis = scope.analysis;
+        analysis.expressionDepth++;
+        try {
+            if (!analysis.isStoredText()) {
+                Nesting.EXPRESSION.check(analysis.expressionDepth);
+            }
+            return dispatch(scope, expression);
+        } finally {
+            analysis.expressionDepth--;
+        }
+    }
+
+    private static Expr dispatch(QueryScope scope, Expression expression) {
         int location = expression.location() + 1;
         return switch (expression) {
             case AConst(var value, _) -> scope.analysis.literals.of(value, location);

@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
+
 import java.util.List;
 
 /// Expands a view by parsing and analyzing its stored SQL.
@@ -39,7 +40,7 @@ final class ViewExpander {
         if (definition == null) {
             throw new AssertionError(view.name());
         }
-        List<RawStmt> statements = Parser.parse(definition);
+        List<RawStmt> statements = Parser.parseStored(definition);
         if (!(statements.getFirst().stmt() instanceof SelectStmt select)) {
             throw SqlException.unsupported("the view " + view.name());
         }

@@ -1,10 +1,12 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.type.PgType;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The keys that a partition holds: FOR VALUES, or DEFAULT.
 ///
@@ -53,9 +55,7 @@ public record PartitionBound(
 
         /// Returns the value, or the [Kind] of a datum that has none.
         public Object value(PgType type) {
-            return kind == Kind.VALUE
-                    ? type.codec().decode(HexFormat.of().parseHex(stored), -1)
-                    : kind;
+            return kind == Kind.VALUE ? type.codec().load(HexFormat.of().parseHex(stored)) : kind;
         }
     }
 

@@ -1,9 +1,16 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.Nesting;
 
-/// Checks that a column's type can be stored: it is no pseudo-type, and does not contain itself.
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Checks that a column's type can be stored: it is no pseudo-type, does not contain itself, and
+/// does not nest too deeply.
 final class ColumnTypes {
 
     private final DdlStatement ddl;
@@ -11,32 +18,60 @@ final class ColumnTypes {
     /// The row type of the table or composite type that gets the column; 0 if it is new.
     private final int rowType;
 
+    /// The types that have been checked, with their depths.
+    private final Map<Integer, Integer> depths = new HashMap<>();
+
+    /// Only the column itself is refused for a pseudo-type, which some system tables have.
+    private int enclosingRows;
+
     ColumnTypes(DdlStatement ddl, int rowType) {
         this.ddl = ddl;
         this.rowType = rowType;
     }
 
     void check(String column, int oid) {
-        var type = ddl.view().type(oid);
-        if (type == null) {
+        int depth = depth(column, oid);
+        if (depth == 0) {
             return;
         }
-        switch (type.kind()) {
-            case PSEUDO ->
-                    throw DdlErrors.invalidTable(
-                            "column \"%s\" has pseudo-type %s"
-                                    .formatted(column, new StoredSqlWriter(ddl).typeName(oid)));
-            case DOMAIN -> check(column, type.base());
-            case COMPOSITE -> checkParts(oid, type.relation());
-            default -> {
-                if (type.isArray()) {
-                    check(column, type.element());
-                }
+        Nesting.TYPE.check(depth + 1);
+        if (rowType != 0) {
+            // The types that contain the row type become deeper too.
+            depths.put(rowType, depth + 1);
+            for (var user : ddl.view().relationsUsingType(rowType)) {
+                Nesting.TYPE.check(depth(column, user.rowType()));
             }
         }
     }
 
-    private void checkParts(int oid, int relation) {
+    /// Returns how many composite types, arrays and domains nest in a type, itself included.
+    private int depth(String column, int oid) {
+        var known = depths.get(oid);
+        var type = ddl.view().type(oid);
+        if (known != null || type == null) {
+            return known == null ? 0 : known;
+        }
+        int depth =
+                switch (type.kind()) {
+                    case PSEUDO -> pseudoType(column, oid);
+                    case DOMAIN -> 1 + depth(column, type.base());
+                    case COMPOSITE -> 1 + depthOfParts(oid, type.relation());
+                    default -> type.isArray() ? 1 + depth(column, type.element()) : 0;
+                };
+        depths.put(oid, depth);
+        return depth;
+    }
+
+    private int pseudoType(String column, int oid) {
+        if (enclosingRows > 0) {
+            return 0;
+        }
+        throw DdlErrors.invalidTable(
+                "column \"%s\" has pseudo-type %s"
+                        .formatted(column, new StoredSqlWriter(ddl).typeName(oid)));
+    }
+
+    private int depthOfParts(int oid, int relation) {
         if (oid == rowType) {
             throw new SqlException(
                     SqlState.INVALID_TABLE_DEFINITION,
@@ -44,13 +79,14 @@ final class ColumnTypes {
                             .formatted(new StoredSqlWriter(ddl).typeName(oid)));
         }
         var parts = ddl.view().relation(relation);
-        if (rowType == 0 || parts == null) {
-            return;
-        }
-        for (var part : parts.columns()) {
+        int deepest = 0;
+        enclosingRows++;
+        for (var part : parts == null ? List.<Relation.Column>of() : parts.columns()) {
             if (!part.isDropped()) {
-                check(part.name(), part.type());
+                deepest = Math.max(deepest, depth(part.name(), part.type()));
             }
         }
+        enclosingRows--;
+        return deepest;
     }
 }

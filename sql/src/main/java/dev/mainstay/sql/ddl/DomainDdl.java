@@ -48,6 +48,7 @@ final class DomainDdl {
                             + new StoredSqlWriter(ddl).typeName(base.type())
                             + "\" is not a valid base type for a domain");
         }
+        new ColumnTypes(ddl, 0).check(name, base.type());
         ddl.permissions().checkUsage(base.type());
         int collation = TypeStorage.of(base.type(), ddl.view()).collation();
         var collate = statement.collClause();

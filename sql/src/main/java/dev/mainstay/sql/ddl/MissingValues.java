@@ -8,6 +8,7 @@ import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -66,7 +67,7 @@ final class MissingValues {
             var table = Objects.requireNonNull(ddl.view().relation(value.table));
             var column = table.column(value.column);
             var codec = codec(column);
-            var text = codec.format(codec.decode(value.stored, -1), Formats.DEFAULT);
+            var text = codec.format(codec.load(value.stored), Formats.DEFAULT);
             if (!text.equals(column.missing())) {
                 var draft = new RelationDraft(table);
                 draft.change(

@@ -1,11 +1,13 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.PgType;
+
 import java.util.List;
 
 /// Finds stored columns that contain values of a type. Such a column keeps the type's relation from
@@ -88,6 +90,7 @@ final class RowTypeUsers {
     }
 
     private boolean uses(PgType type) {
+        Interrupts.check();
         if (type.kind() == TypeKind.DOMAIN) {
             return uses(type.base());
         }

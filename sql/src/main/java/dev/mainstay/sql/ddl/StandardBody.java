@@ -16,6 +16,7 @@ import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.routine.RoutineExecutor;
 import dev.mainstay.sql.txn.Feature;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -99,7 +100,7 @@ final class StandardBody {
                         ? "SELECT " + routine.source().substring(RETURN.length())
                         : routine.source();
         var queries = new ArrayList<Query>();
-        for (var statement : Parser.parse(source)) {
+        for (var statement : Parser.parseStored(source)) {
             queries.add(analyze((PreparableStmt) statement.stmt()));
         }
         return queries;

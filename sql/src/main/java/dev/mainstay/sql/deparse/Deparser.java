@@ -8,9 +8,11 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Formats;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Turns analyzed expressions and queries back into SQL. It is immutable and thread-safe.
 public final class Deparser {
@@ -19,27 +21,32 @@ public final class Deparser {
     private final Formats formats;
     private final DeparseStyle style;
 
+    /// True for the text of a new definition, whose depth is limited.
+    private final boolean isLimited;
+
     /// Returns a deparser for the body of a function, which writes parameters by name.
     public Deparser ofFunction(Routine routine) {
-        return new Deparser(names.ofFunction(routine), formats, style);
+        return new Deparser(names.ofFunction(routine), formats, style, isLimited);
     }
 
-    private Deparser(CurrentNames names, Formats formats, DeparseStyle style) {
+    private Deparser(CurrentNames names, Formats formats, DeparseStyle style, boolean isLimited) {
+        this.isLimited = isLimited;
         this.names = names;
         this.formats = formats;
         this.style = style;
     }
 
     /// Returns a deparser for SQL that the catalog stores. Its names do not depend on the search
-    /// path.
+    /// path. It throws 54001 for a definition that nests too deeply.
     public static Deparser forStorage(CatalogView catalog) {
-        return afterRenaming(catalog, catalog);
+        return new Deparser(
+                afterRenaming(catalog, catalog).names, Formats.DEFAULT, DeparseStyle.STORED, true);
     }
 
     /// Returns a deparser for stored SQL that was analyzed in the catalog `before` a rename.
     public static Deparser afterRenaming(CatalogView before, CatalogView after) {
         var names = new CurrentNames(new ObjectNameText(after, true), before);
-        return new Deparser(names, Formats.DEFAULT, DeparseStyle.STORED);
+        return new Deparser(names, Formats.DEFAULT, DeparseStyle.STORED, false);
     }
 
     /// Returns a deparser for display. It qualifies only the names that the search path would not
@@ -47,14 +54,14 @@ public final class Deparser {
 
     public static Deparser forUsers(CatalogView catalog, Formats formats, DeparseStyle style) {
         var names = new CurrentNames(new ObjectNameText(catalog, false), catalog);
-        return new Deparser(names, formats, style);
+        return new Deparser(names, formats, style, false);
     }
 
     /// Deparses an expression over the columns of `relation`, which is range table entry 1.
     public String expression(Expr expression, @Nullable Relation relation) {
         return guarded(() -> {
             var own = names.with(relation);
-            var writer = new SqlWriter(own, formats, style);
+            var writer = new SqlWriter(own, formats, style, isLimited);
             if (relation != null) {
                 writer.enter(DeparseLevel.of(own, relation));
             }
@@ -65,7 +72,7 @@ public final class Deparser {
 
     /// Writes a constant without its type.
     String literal(Expr.Const constant) {
-        var writer = new SqlWriter(names, formats, style);
+        var writer = new SqlWriter(names, formats, style, isLimited);
         LiteralText.write(writer, constant, LiteralText.Label.NEVER);
         return writer.text();
     }
@@ -73,7 +80,7 @@ public final class Deparser {
     /// Deparses the WHEN condition of a trigger.
     public String triggerCondition(Expr expression, Relation table) {
         return guarded(() -> {
-            var writer = new SqlWriter(names, formats, style);
+            var writer = new SqlWriter(names, formats, style, isLimited);
             writer.enterTrigger(DeparseLevel.ofTrigger(names, table));
             ExpressionText.write(writer, expression, false);
             return writer.text();
@@ -92,7 +99,7 @@ public final class Deparser {
     /// @param columns the names for the result columns; empty to keep the query's own
     public String query(Query query, List<String> columns) {
         return guarded(() -> {
-            var writer = new SqlWriter(names, formats, style);
+            var writer = new SqlWriter(names, formats, style, isLimited);
             // PostgreSQL's views have two hidden tables of these names.
             writer.reserve(List.of("old", "new"));
             var names = columns.isEmpty() ? QueryText.names(query) : columns;
@@ -104,7 +111,7 @@ public final class Deparser {
     /// Deparses a statement in the body of a function.
     public String statement(Query query) {
         return guarded(() -> {
-            var writer = new SqlWriter(names, formats, style);
+            var writer = new SqlWriter(names, formats, style, isLimited);
             writer.indent(1);
             QueryText.write(writer, query, QueryText.names(query), false);
             return writer.text();

@@ -2,10 +2,12 @@ package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /// Writes expressions, with parentheses where needed. PostgreSQL: `get_rule_expr`.
 ///
@@ -16,12 +18,14 @@ final class ExpressionText {
     private ExpressionText() {}
 
     static void write(SqlWriter out, Expr expression, boolean showsImplicit) {
+        out.descend(1);
         var cast = CastNode.of(expression);
         if (cast != null) {
             cast(out, expression, cast, showsImplicit);
         } else {
             writeNonCast(out, expression, showsImplicit);
         }
+        out.ascend(1);
     }
 
     private static void writeNonCast(SqlWriter out, Expr expression, boolean showsImplicit) {

@@ -8,6 +8,7 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.FromItem;
 import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.type.Oids;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -46,7 +47,11 @@ final class FromText {
                     sample(method);
                 }
             }
-            case FromItem.Join join -> join(join);
+            case FromItem.Join join -> {
+                out.descend(1);
+                join(join);
+                out.ascend(1);
+            }
         }
     }
 

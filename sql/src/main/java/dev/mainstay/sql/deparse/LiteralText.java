@@ -59,7 +59,7 @@ final class LiteralText {
         // Arrays and rows carry their element types, whose enum labels may have changed since.
         boolean isComposed =
                 (value instanceof PgArray || value instanceof PgRecord) && Types.of(oid) == null;
-        return codec.format(isComposed ? codec.decode(codec.store(value), -1) : value, out.formats);
+        return codec.format(isComposed ? codec.load(codec.store(value)) : value, out.formats);
     }
 
     private static boolean hasLength(Expr.Const constant) {

@@ -4,8 +4,10 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.SetOperation;
 import dev.mainstay.sql.query.RangeEntry;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// Writes a SELECT with all its clauses, and the WITH and RETURNING of other statements.
 final class QueryText {
@@ -213,6 +215,7 @@ final class QueryText {
                 }
             }
             case SetOperation.Node node -> {
+                out.descend(1);
                 left(node, isSeen);
                 out.add(
                         switch (node.kind()) {
@@ -222,6 +225,7 @@ final class QueryText {
                         });
                 out.add(node.isAll() ? "ALL " : "");
                 right(node);
+                out.ascend(1);
             }
         }
     }

@@ -1,12 +1,16 @@
 package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.Nesting;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// The output buffer of the deparser, with the current indentation and the enclosing query levels.
 final class SqlWriter {
@@ -19,22 +23,42 @@ final class SqlWriter {
     /// Beyond this depth, indentation grows more slowly and wraps around, as in PostgreSQL.
     private static final int DEEPEST = 40;
 
+    /// A query takes as much stack as this many operators.
+    private static final int QUERY_LEVELS = 4;
+
     final CurrentNames names;
     final Formats formats;
     final DeparseStyle style;
 
     private StringBuilder out = new StringBuilder();
     private int indent;
+    private int depth;
+    private final boolean isLimited;
     private @Nullable DeparseLevel level;
     private List<String> reserved = List.of();
 
     /// Whether columns are qualified with their table's name.
     private boolean isPrefixing;
 
-    SqlWriter(CurrentNames names, Formats formats, DeparseStyle style) {
+    /// @param isLimited true to enforce [Nesting#DEFINITION]
+    SqlWriter(CurrentNames names, Formats formats, DeparseStyle style, boolean isLimited) {
+        this.isLimited = isLimited;
         this.names = names;
         this.formats = formats;
         this.style = style;
+    }
+
+    /// Begins to write a part that is so many levels deeper. [#ascend] ends the part.
+    void descend(int levels) {
+        Interrupts.check();
+        depth += levels;
+        if (isLimited) {
+            Nesting.DEFINITION.check(depth);
+        }
+    }
+
+    void ascend(int levels) {
+        depth -= levels;
     }
 
     String text() {
@@ -210,7 +234,9 @@ final class SqlWriter {
         isPrefixing = true;
         var inner = new DeparseLevel(names, query, outerLevel, reserved);
         level = inner;
+        descend(QUERY_LEVELS);
         work.accept(inner);
+        ascend(QUERY_LEVELS);
         level = outerLevel;
         indent = outerIndent;
         isPrefixing = outerPrefixing;

@@ -1,13 +1,14 @@
 package dev.mainstay.sql.error;
 
-import java.util.Comparator;
-import java.util.ArrayList;
-import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/// An `ArrayList` that calls [Interrupts#check] before it grows and while it sorts, so that
-/// a loop which fills it cannot exhaust the heap. Built-in functions and types use no other growing list, which
-/// `ArchitectureTest` enforces. Do not use it for a list that sessions change together.
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+
+/// An `ArrayList` that calls [Interrupts#check] before it grows and while it sorts, so that a loop
+/// which fills it cannot exhaust the heap. Built-in functions and types use no other growing list,
+/// which `ArchitectureTest` enforces. Do not use it for a list that sessions change together.
 public final class CheckedList<E extends @Nullable Object> extends ArrayList<E> {
 
     private static final long serialVersionUID = 1;
@@ -34,8 +35,11 @@ public final class CheckedList<E extends @Nullable Object> extends ArrayList<E> 
         return super.addAll(elements);
     }
 
-@Override
-public void sort(Comparator<? super E> order) {
-super.sort((a, b) -> { Interrupts.check(); return order.compare(a, b); });
-}
+    @Override
+    public void sort(Comparator<? super E> order) {
+        super.sort((a, b) -> {
+            Interrupts.check();
+            return order.compare(a, b);
+        });
+    }
 }

@@ -27,7 +27,7 @@ final class JsonHash {
     }
 
     private void add(Json value) {
-Interrupts.check();
+        Interrupts.check();
         switch (value) {
             case Json.Null _ -> mix(1);
             case Json.Bool bool -> mix(bool.value() ? 2 : 4);

@@ -18,9 +18,9 @@ import java.util.function.Supplier;
 /// a session gets a session's memory checks from [Containment].
 public final class SqlThreads {
 
-    /// Limits how deeply statements and values can nest. Idle threads do not touch the memory. It
-    /// stays below 2 MB, where the system could allocate a huge page at the first touch.
-    private static final long STACK_BYTES = 1_900 << 10;
+    /// Holds the deepest value and definition that `Nesting` allows, below the deepest calls of
+    /// functions, in the interpreter. A thread takes memory only for the part that it has used.
+    private static final long STACK_BYTES = 16 << 20;
 
     private static final String IDLE = "sql-idle";
     private static final ExecutorService POOL =

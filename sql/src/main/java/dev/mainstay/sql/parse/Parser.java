@@ -7,6 +7,7 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.error.Notice;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -35,9 +36,14 @@ public final class Parser {
                 });
     }
 
-    /// Parses one expression, such as a stored default or check.
+    /// Parses one expression, such as a stored default or check, however deep it is.
     public static Expression parseExpression(String text) {
-        return guarded(text, t -> complete(t, ExpressionParser.any(t)));
+        return guarded(text, t -> complete(t, ExpressionParser.any(t.unlimited())));
+    }
+
+    /// Parses the statements of a stored definition, however deep they are.
+    public static List<RawStmt> parseStored(String sql) {
+        return guarded(sql, t -> statements(t.unlimited()));
     }
 
     /// Parses the PL/pgSQL body of a routine or a DO block.

@@ -5,19 +5,18 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.type.Nesting;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The tokens of a text, and the parser's position in them.
 ///
 /// The list is padded with EOF tokens, so that lookahead needs no bounds check.
 final class Tokens {
-
-    /// The maximum nesting depth of a statement, chosen so that all later recursive passes fit a
-    /// thread's stack.
-    private static final int MAX_DEPTH = 1500;
 
     private static final int EOF_PADDING = 4;
 
@@ -35,6 +34,7 @@ final class Tokens {
     private int size;
     private int at;
     private int depth;
+    private boolean isLimited = true;
     private int targetDepth;
     private @Nullable SqlException failure;
 
@@ -243,9 +243,16 @@ final class Tokens {
     /// Enters a recursive rule, and checks the depth limit. [#leave] ends the rule.
     void enter() {
         Interrupts.check();
-        if (++depth > MAX_DEPTH) {
-            throw tooDeep();
+        depth++;
+        if (isLimited) {
+            Nesting.SYNTAX.check(depth);
         }
+    }
+
+    /// Lifts the depth limit, for SQL that the catalog stores.
+    Tokens unlimited() {
+        isLimited = false;
+        return this;
     }
 
     void leave() {

@@ -10,9 +10,11 @@ import dev.mainstay.sql.routine.RoutineHost.Bindings;
 import dev.mainstay.sql.routine.RoutineHost.StatementResult;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The body of a SQL function. Its statements run in order, and the last one returns the result.
 ///
@@ -44,7 +46,8 @@ record SqlBody(
                 isReturn
                         ? "SELECT " + routine.source().substring(RETURN.length())
                         : routine.source();
-        for (var statement : Parser.parse(source)) {
+        for (var statement :
+                routine.isStandard() ? Parser.parseStored(source) : Parser.parse(source)) {
             commands.add(new EmbeddedSql(source, statement));
         }
         var code =

@@ -20,13 +20,13 @@ final class JsonbKeys {
     }
 
     private static void value(KeyBuilder sink, Json json, Collator collator) {
-Interrupts.check();
+        Interrupts.check();
         switch (json) {
             case Json.Null _ -> sink.int1(1);
             case Json.Text(var text) -> CollatedKeys.write(sink.int1(2), text, collator);
             case Json.Numeral(var number) -> NumericKeys.write(sink.int1(3), number);
             case Json.Bool(var isTrue) -> sink.int1(4).int1(isTrue ? 1 : 0);
-            case Json.Array(var elements) -> {
+            case Json.Array(var elements, _) -> {
                 sink.int1(5).int4(elements.length);
                 for (var element : elements) {
                     value(sink, element, collator);

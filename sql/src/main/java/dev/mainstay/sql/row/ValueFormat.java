@@ -5,10 +5,13 @@ import dev.mainstay.sql.memory.CheckedText;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Interval;
+import dev.mainstay.sql.type.Nesting;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TimeTz;
 import dev.mainstay.sql.type.ValueLimit;
+
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -359,6 +362,7 @@ abstract class ValueFormat {
 
         @Override
         byte[] bytes(Object value) {
+            Nesting.STORED_ROW.check(PgRecord.depthOf(value));
             return type.codec().store(value);
         }
 
@@ -369,7 +373,7 @@ abstract class ValueFormat {
 
         @Override
         Object readOwned(byte[] bytes) {
-            return type.codec().decode(bytes, -1);
+            return type.codec().load(bytes);
         }
     }
 }

@@ -4,13 +4,15 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.CheckedByteStream;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
 
 /// The codec for arrays of one element type.
 public record ArrayCodec(PgType element) implements Codec {
@@ -38,13 +40,18 @@ public record ArrayCodec(PgType element) implements Codec {
     @Override
     public Object decode(byte[] binary, int typmod) {
         try {
-            return read(ByteBuffer.wrap(binary), typmod);
+            return read(ByteBuffer.wrap(binary), typmod, false);
         } catch (BufferUnderflowException e) {
             throw BinaryInput.tooShort();
         }
     }
 
-    private PgArray read(ByteBuffer in, int typmod) {
+    @Override
+    public Object load(byte[] stored) {
+        return read(ByteBuffer.wrap(stored), -1, true);
+    }
+
+    private PgArray read(ByteBuffer in, int typmod, boolean isStored) {
         int dimensions = in.getInt();
         int flags = in.getInt();
         int oid = in.getInt();
@@ -67,7 +74,7 @@ public record ArrayCodec(PgType element) implements Codec {
         }
         @Nullable Object[] elements = new @Nullable Object[(int) count];
         for (int i = 0; i < elements.length; i++) {
-            elements[i] = BinaryInput.value(in, element, typmod);
+            elements[i] = BinaryInput.value(in, element, typmod, isStored);
         }
         if (in.hasRemaining()) {
             throw BinaryInput.malformed();
@@ -154,7 +161,7 @@ public record ArrayCodec(PgType element) implements Codec {
         var codec = left.elementType().codec();
         int end = Math.min(left.elements().length, right.elements().length);
         for (int i = 0; i < end; i++) {
-Interrupts.check();
+            Interrupts.check();
             var x = left.elements()[i];
             var y = right.elements()[i];
             int order = x == null || y == null ? nulls(x, y) : codec.compare(x, y, collator);
@@ -189,7 +196,7 @@ Interrupts.check();
         var array = (PgArray) value;
         int hash = 1;
         for (var part : array.elements()) {
-Interrupts.check();
+            Interrupts.check();
             hash =
                     31 * hash
                             + (part == null ? 0 : array.elementType().codec().hash(part, collator));

@@ -4,6 +4,9 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.CheckedText;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,7 +14,6 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
 
 /// Reads values in the binary wire format, with PostgreSQL's checks.
 public final class BinaryInput {
@@ -45,7 +47,9 @@ public final class BinaryInput {
     }
 
     /// Reads the next length-prefixed value of an array or a row.
-    static @Nullable Object value(ByteBuffer in, PgType type, int typmod) {
+    ///
+    /// @param isStored true for what [Codec#store] has written
+    static @Nullable Object value(ByteBuffer in, PgType type, int typmod, boolean isStored) {
         Interrupts.check();
         int length = in.getInt();
         if (length == -1) {
@@ -56,7 +60,7 @@ public final class BinaryInput {
         }
         var bytes = new byte[length];
         in.get(bytes);
-        return type.codec().decode(bytes, typmod);
+        return isStored ? type.codec().load(bytes) : type.codec().decode(bytes, typmod);
     }
 
     /// Writes a length-prefixed value.

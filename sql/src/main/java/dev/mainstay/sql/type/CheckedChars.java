@@ -1,8 +1,10 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
+
 /// A text that calls [Interrupts#check] whenever it is read, so that a library which reads it can
 /// be interrupted.
+
 public record CheckedChars(String text) implements CharSequence {
 
     /// No library spends long on fewer characters.

@@ -1,7 +1,8 @@
 package dev.mainstay.sql.type;
 
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
 
 /// The operations of one type: text and binary input and output, comparison and hashing. Values are
 /// never null here. Codecs are stateless and thread-safe.
@@ -29,7 +30,13 @@ public interface Codec {
 
     /// Decodes what [#store] has written, from a part of an array that the result must not keep.
     default Object load(byte[] row, int from, int to) {
-        return decode(Arrays.copyOfRange(row, from, to), -1);
+        return load(Arrays.copyOfRange(row, from, to));
+    }
+
+    /// Decodes what [#store] has written, from an array that the result may keep. Unlike [#decode],
+    /// it applies no limit of [Nesting].
+    default Object load(byte[] stored) {
+        return decode(stored, -1);
     }
 
     /// Compares as the type's btree operators do. Equal values may differ in their text (`1.0` and

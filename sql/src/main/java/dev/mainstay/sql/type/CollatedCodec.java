@@ -26,6 +26,11 @@ public record CollatedCodec(PgType plain, Collator collator) implements Codec {
     }
 
     @Override
+    public Object load(byte[] stored) {
+        return plain.codec().load(stored);
+    }
+
+    @Override
     public int compare(Object a, Object b) {
         return plain.codec().compare(a, b, collator);
     }

@@ -27,6 +27,16 @@ public record DomainCodec(int oid, Codec base, int baseTypmod) implements Codec 
     }
 
     @Override
+    public byte[] store(Object value) {
+        return base.store(value);
+    }
+
+    @Override
+    public Object load(byte[] stored) {
+        return base.load(stored);
+    }
+
+    @Override
     public int compare(Object a, Object b) {
         return base.compare(a, b);
     }

@@ -1,12 +1,14 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
-import java.util.Arrays;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
 
 /// A jsonb value. Numbers compare by value, whatever their scale. The arrays inside must not be
 /// modified. The constructors check for interrupts, so every loop that builds a value can be
-/// cancelled.
+/// cancelled, and they enforce [Nesting#JSON].
 public sealed interface Json extends Comparable<Json> {
 
     /// JSON's null, which is a value, unlike SQL's NULL.
@@ -31,12 +33,22 @@ public sealed interface Json extends Comparable<Json> {
         }
     }
 
-    record Array(Json[] elements) implements Json {
+    record Array(Json[] elements, int depth) implements Json {
 
         public static final Array EMPTY = new Array(new Json[0]);
 
         public Array {
             Interrupts.check();
+        }
+
+        public Array(Json[] elements) {
+            this(elements, Nesting.JSON.check(depthAround(elements)));
+        }
+
+        /// Returns an array of any depth, for a reader that has counted the levels or reads
+        /// storage.
+        public static Array unlimited(Json[] elements) {
+            return new Array(elements, depthAround(elements));
         }
 
         public int size() {
@@ -45,13 +57,13 @@ public sealed interface Json extends Comparable<Json> {
 
         @Override
         public boolean equals(@Nullable Object other) {
-Interrupts.check();
+            Interrupts.check();
             return other instanceof Array a && Arrays.equals(elements, a.elements);
         }
 
         @Override
         public int hashCode() {
-Interrupts.check();
+            Interrupts.check();
             return Arrays.hashCode(elements);
         }
     }
@@ -61,8 +73,17 @@ Interrupts.check();
         public static final Members EMPTY = new Members(new String[0], new Json[0]);
 
         public Members(String[] keys, Json[] values) {
-            this(new JsonEntries.Parsed(keys, values));
-            Interrupts.check();
+            this(new JsonEntries.Parsed(keys, values, Nesting.JSON.check(depthAround(values))));
+        }
+
+        /// Returns an object of any depth, as [Array#unlimited] does.
+        public static Members unlimited(String[] keys, Json[] values) {
+            return new Members(new JsonEntries.Parsed(keys, values, depthAround(values)));
+        }
+
+        @Override
+        public int depth() {
+            return entries.depth();
         }
 
         public String[] keys() {
@@ -88,7 +109,7 @@ Interrupts.check();
 
         @Override
         public boolean equals(@Nullable Object other) {
-Interrupts.check();
+            Interrupts.check();
             return other instanceof Members o
                     && Arrays.equals(keys(), o.keys())
                     && Arrays.equals(values(), o.values());
@@ -96,9 +117,23 @@ Interrupts.check();
 
         @Override
         public int hashCode() {
-Interrupts.check();
+            Interrupts.check();
             return Arrays.hashCode(keys()) * 31 + Arrays.hashCode(values());
         }
+    }
+
+    /// Returns how many containers nest in this value, itself included.
+    default int depth() {
+        return 0;
+    }
+
+    private static int depthAround(Json[] parts) {
+        Interrupts.check();
+        int deepest = 0;
+        for (var part : parts) {
+            deepest = Math.max(deepest, part.depth());
+        }
+        return deepest + 1;
     }
 
     static Bool of(boolean value) {
@@ -153,7 +188,7 @@ Interrupts.check();
     }
 
     private int compareInside(Json other, Collator collator) {
-Interrupts.check();
+        Interrupts.check();
         return switch (this) {
             case Text a when other instanceof Text b -> collator.compare(a.value, b.value);
             case Numeral a when other instanceof Numeral b -> a.value.compareTo(b.value);

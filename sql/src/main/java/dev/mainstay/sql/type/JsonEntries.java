@@ -1,7 +1,8 @@
 package dev.mainstay.sql.type;
 
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
 
 /// The keys and values of a [Json.Members]. Those of a stored row are parsed only when they are
 /// needed. Thread-safe.
@@ -10,6 +11,8 @@ public interface JsonEntries {
     String[] keys();
 
     Json[] values();
+
+    int depth();
 
     default @Nullable Json get(String key) {
         int index = Arrays.binarySearch(keys(), key, Json::compareKeys);
@@ -20,10 +23,17 @@ public interface JsonEntries {
     final class Parsed implements JsonEntries {
         private final String[] keys;
         private final Json[] values;
+        private final int depth;
 
-        Parsed(String[] keys, Json[] values) {
+        Parsed(String[] keys, Json[] values, int depth) {
             this.keys = keys;
             this.values = values;
+            this.depth = depth;
+        }
+
+        @Override
+        public int depth() {
+            return depth;
         }
 
         @Override

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -109,7 +110,7 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
             int count = in.getInt();
             var parts = new CheckedList<PgRange>();
             for (int i = 0; i < count; i++) {
-                if (BinaryInput.value(in, range, typmod) instanceof PgRange part) {
+                if (BinaryInput.value(in, range, typmod, false) instanceof PgRange part) {
                     parts.add(part);
                 }
             }

@@ -3,10 +3,12 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+
+import org.jspecify.annotations.Nullable;
+
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
-import org.jspecify.annotations.Nullable;
 
 /// A numeric value: a decimal of arbitrary precision with a display scale, or NaN, or an infinity.
 ///
@@ -273,7 +275,9 @@ public final class Numeric implements Comparable<Numeric> {
         if (fitsAt(to) && other.fitsAt(to)) {
             return new Numeric(smallAt(to) % other.smallAt(to), null, to);
         }
-        return of(toBigDecimal().remainder(other.toBigDecimal()).setScale(to));
+        // `BigDecimal.remainder` strips zeros one at a time, which takes quadratic time.
+        var dividend = toBigDecimal().setScale(to).unscaledValue();
+        return of(dividend.remainder(other.toBigDecimal().setScale(to).unscaledValue()), to);
     }
 
     /// Rounds to scale `to`. A negative scale rounds to the left of the point.

@@ -1,8 +1,10 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
-import java.util.Arrays;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
 
 /// An array: its elements in row-major order, with the length and the lower bound of each
 /// dimension. The empty array has no dimensions. The Java arrays inside must not be modified.
@@ -29,7 +31,7 @@ public record PgArray(
 
     @Override
     public boolean equals(@Nullable Object other) {
-Interrupts.check();
+        Interrupts.check();
         return other instanceof PgArray a
                 && Arrays.equals(lengths, a.lengths)
                 && Arrays.equals(lowerBounds, a.lowerBounds)
@@ -38,7 +40,7 @@ Interrupts.check();
 
     @Override
     public int hashCode() {
-Interrupts.check();
+        Interrupts.check();
         return Arrays.hashCode(elements);
     }
 }

@@ -2,12 +2,14 @@ package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.type.PgRange.Bound;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /// The codec for ranges of one element type.
 ///
@@ -69,9 +71,13 @@ public record RangeCodec(PgType element, boolean isDiscrete) implements Codec {
                 return PgRange.EMPTY;
             }
             var lower =
-                    (flags & LOWER_INFINITE) != 0 ? null : BinaryInput.value(in, element, typmod);
+                    (flags & LOWER_INFINITE) != 0
+                            ? null
+                            : BinaryInput.value(in, element, typmod, false);
             var upper =
-                    (flags & UPPER_INFINITE) != 0 ? null : BinaryInput.value(in, element, typmod);
+                    (flags & UPPER_INFINITE) != 0
+                            ? null
+                            : BinaryInput.value(in, element, typmod, false);
             if (in.hasRemaining()) {
                 throw BinaryInput.malformed();
             }

@@ -4,8 +4,10 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.PgRange.Bound;
-import java.util.Objects;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
 
 /// Compares and combines the bounds and ranges of one element type.
 public record RangeOrder(PgType element, boolean isDiscrete) {
@@ -13,7 +15,7 @@ public record RangeOrder(PgType element, boolean isDiscrete) {
     /// Compares two bounds. An exclusive lower bound lies just after its value, and an exclusive
     /// upper bound just before it.
     public int compare(Bound a, Bound b) {
-Interrupts.check();
+        Interrupts.check();
         if (a.isInfinite() || b.isInfinite()) {
             int left = !a.isInfinite() ? 0 : a.isLower() ? -1 : 1;
             int right = !b.isInfinite() ? 0 : b.isLower() ? -1 : 1;

@@ -4,6 +4,9 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.CheckedByteStream;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,7 +14,6 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
 
 /// The codec of one composite type, or of `record`, whose values carry their own field types.
 ///
@@ -89,13 +91,18 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
     public Object decode(byte[] binary, int typmod) {
         checkIsKnown();
         try {
-            return read(ByteBuffer.wrap(binary));
+            return read(ByteBuffer.wrap(binary), false);
         } catch (BufferUnderflowException e) {
             throw BinaryInput.tooShort();
         }
     }
 
-    private PgRecord read(ByteBuffer in) {
+    @Override
+    public Object load(byte[] stored) {
+        return read(ByteBuffer.wrap(stored), true);
+    }
+
+    private PgRecord read(ByteBuffer in, boolean isStored) {
         int expected = (int) fields.stream().filter(field -> !isDropped(field.type())).count();
         int count = in.getInt();
         if (count != expected && !(acceptsShort && count >= 0 && count < expected)) {
@@ -116,12 +123,14 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
                         "binary data has type %d instead of expected %d in record column %d"
                                 .formatted(oid, field.type().oid(), i + 1));
             }
-            values[i] = BinaryInput.value(in, field.type(), field.typmod());
+            values[i] = BinaryInput.value(in, field.type(), field.typmod(), isStored);
         }
         if (in.hasRemaining()) {
             throw BinaryInput.malformed();
         }
-        return new PgRecord(type, types(), values);
+        return isStored
+                ? PgRecord.unlimited(type, types(), values)
+                : new PgRecord(type, types(), values);
     }
 
     @Override
@@ -175,7 +184,7 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
     /// Compares two rows by their first field that differs. Throws 42804 if their types differ up
     /// to there.
     public static int compareFields(PgRecord a, PgRecord b, FieldOrder fields) {
-Interrupts.check();
+        Interrupts.check();
         var left = a.withoutDropped();
         var right = b.withoutDropped();
         int end = Math.min(left.fields().length, right.fields().length);
@@ -213,7 +222,7 @@ Interrupts.check();
 
     @Override
     public int hash(Object value, Collator collator) {
-Interrupts.check();
+        Interrupts.check();
         var row = ((PgRecord) value).withoutDropped();
         int hash = 1;
         for (int i = 0; i < row.fields().length; i++) {

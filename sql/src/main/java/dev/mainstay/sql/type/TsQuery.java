@@ -3,11 +3,13 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.memory.NodeHeap;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// A tsquery: a tree of operators over lexemes. The empty query has no root, and matches nothing.
 ///
@@ -76,8 +78,61 @@ public final class TsQuery {
 
     private final @Nullable Node root;
 
+    /// The levels of operators, as [Nesting#TS_QUERY] counts them.
+    private final int depth;
+
+    /// Throws 54001 if the tree nests too deeply.
     public TsQuery(@Nullable Node root) {
+        this(root, Nesting.TS_QUERY.check(depthOf(root)));
+    }
+
+    private TsQuery(@Nullable Node root, int depth) {
         this.root = root;
+        this.depth = depth;
+    }
+
+    /// Returns a query of any depth, for a reader of storage.
+    public static TsQuery unlimited(@Nullable Node root) {
+        return new TsQuery(root, depthOf(root));
+    }
+
+    /// Joins two queries in constant time. An empty query leaves the other as it is.
+    public TsQuery join(Operator operator, int distance, TsQuery right) {
+        if (root == null || right.root == null) {
+            return root == null ? right : this;
+        }
+        var node = new Binary(operator, distance, root, right.root);
+        int deepest = Math.max(depth + step(node, root), right.depth + step(node, right.root));
+        return new TsQuery(node, Nesting.TS_QUERY.check(deepest));
+    }
+
+    public TsQuery negated() {
+        return root == null ? this : new TsQuery(new Not(root), Nesting.TS_QUERY.check(depth + 1));
+    }
+
+    /// Returns 0 if `operand` continues the list of its operator, else 1.
+    private static int step(Binary operator, Node operand) {
+        return operand instanceof Binary inner
+                        && inner.operator == operator.operator
+                        && inner.operator != Operator.PHRASE
+                ? 0
+                : 1;
+    }
+
+    private static int depthOf(@Nullable Node root) {
+        var depths = new CheckedList<Integer>();
+        for (var node : nodes(root).reversed()) {
+            depths.add(
+                    switch (node) {
+                        case Operand _ -> 0;
+                        case Not _ -> depths.removeLast() + 1;
+                        case Binary binary ->
+                                Math.max(
+                                        depths.removeLast() + step(binary, binary.right),
+                                        depths.removeLast() + step(binary, binary.left));
+                    });
+        }
+        return root == null ? 0 : depths.getFirst();
     }
 
     public @Nullable Node root() {
@@ -86,6 +141,10 @@ public final class TsQuery {
 
     /// Lists the nodes in PostgreSQL's order: an operator, its right operand, its left operand.
     public List<Node> nodes() {
+        return nodes(root);
+    }
+
+    private static List<Node> nodes(@Nullable Node root) {
         var nodes = new CheckedList<Node>();
         var pending = new CheckedList<Node>();
         if (root != null) {

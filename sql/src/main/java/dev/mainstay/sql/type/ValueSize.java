@@ -1,6 +1,7 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
+
 import org.jspecify.annotations.Nullable;
 
 /// Estimates the heap size of values.
@@ -32,7 +33,7 @@ public final class ValueSize {
             case Object[] values -> of(values);
             case RowId id -> OTHER + of(id.key());
             case PgArray array -> ofParts(array.elements());
-case PgRecord row -> ofParts(row.fields());
+            case PgRecord row -> ofParts(row.fields());
             case Hstore pairs -> HEADER + of(pairs.keys()) + of(pairs.values());
             case Json json -> ofJson(json);
             case TsVector vector -> 2 * OTHER + vector.bytes().length + 8L * vector.size();
@@ -42,16 +43,16 @@ case PgRecord row -> ofParts(row.fields());
     }
 
     private static long ofParts(@Nullable Object[] parts) {
-// Parts can be shared, so the walk can be much longer than the value's memory suggests.
-Interrupts.check();
-return OTHER + of(parts);
-}
+        // Parts can be shared, so the walk can be much longer than the value's memory suggests.
+        Interrupts.check();
+        return OTHER + of(parts);
+    }
 
-private static long ofJson(Json json) {
-Interrupts.check();
+    private static long ofJson(Json json) {
+        Interrupts.check();
         return switch (json) {
             case Json.Text(String text) -> HEADER + of(text);
-            case Json.Array(Json[] elements) -> HEADER + of(elements);
+            case Json.Array(Json[] elements, _) -> HEADER + of(elements);
             case Json.Members members -> OTHER + of(members.keys()) + of(members.values());
             case Json.Numeral _ -> HEADER + OTHER;
             case Json.Bool _, Json.Null _ -> 0;

@@ -11,10 +11,12 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.RecordCodec;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Compiles the expressions that build arrays and rows, or take them apart.
 final class ArrayAndRowEvaluators {
@@ -155,7 +157,7 @@ final class ArrayAndRowEvaluators {
         int place = field.attribute() - 1;
         // A value may be older than the last column of its table.
         return (left, right) ->
-                row.value(left, right) instanceof PgRecord(_, _, var fields)
+                row.value(left, right) instanceof PgRecord(_, _, var fields, _)
                                 && place < fields.length
                         ? fields[place]
                         : null;
@@ -175,7 +177,7 @@ final class ArrayAndRowEvaluators {
         int type = store.type();
         return (left, right) -> {
             @Nullable Object[] fields = new @Nullable Object[types.size()];
-            if (row.value(left, right) instanceof PgRecord(_, _, var present)) {
+            if (row.value(left, right) instanceof PgRecord(_, _, var present, _)) {
                 System.arraycopy(present, 0, fields, 0, Math.min(present.length, fields.length));
             }
             for (int i = 0; i < count; i++) {

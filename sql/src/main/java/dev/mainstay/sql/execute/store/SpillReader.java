@@ -10,12 +10,14 @@ import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.RowId;
 import dev.mainstay.sql.type.TimeTz;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /// Decodes the rows that [SpillWriter] wrote, from an array that its owner fills.
 final class SpillReader {
@@ -67,8 +69,7 @@ final class SpillReader {
             case SpillTag.RANGE -> new PgRange(bound(true), bound(false));
             case SpillTag.MULTIRANGE ->
                     new PgMultirange(Arrays.stream(row()).map(PgRange.class::cast).toList());
-            case SpillTag.CODED ->
-                    ((PgType) interned.object((int) number())).codec().decode(array(), -1);
+            case SpillTag.CODED -> ((PgType) interned.object((int) number())).codec().load(array());
             case SpillTag.INTERNED -> interned.object((int) number());
             default -> throw new AssertionError("no such tag: " + tag);
         };
@@ -100,7 +101,7 @@ final class SpillReader {
     @SuppressWarnings("unchecked")
     private PgRecord pgRecord() {
         var types = (List<PgType>) interned.object((int) number());
-        return new PgRecord((int) signed(), types, row());
+        return PgRecord.unlimited((int) signed(), types, row());
     }
 
     private byte[] array() {

@@ -1,15 +1,17 @@
 package dev.mainstay.sql.function.array;
 
-import dev.mainstay.sql.error.Interrupts;
 import static dev.mainstay.sql.function.StrictArguments.array;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.ArrayCodec;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.PgArray;
-import java.util.Arrays;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
 
 /// Functions for the dimensions of arrays, and the containment and overlap operators.
 public final class ArrayFunctions {
@@ -92,7 +94,7 @@ public final class ArrayFunctions {
             return false;
         }
         for (var element : array.elements()) {
-Interrupts.check();
+            Interrupts.check();
             if (element != null && codec.compare(element, wanted) == 0) {
                 return true;
             }

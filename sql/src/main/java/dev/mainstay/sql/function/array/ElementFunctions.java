@@ -1,9 +1,9 @@
 package dev.mainstay.sql.function.array;
 
-import dev.mainstay.sql.error.Interrupts;
 import static dev.mainstay.sql.function.StrictArguments.array;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -13,9 +13,11 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.ValueLimit;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Functions that find, remove or replace array elements, or fill an array. They treat NULL as
 /// equal to NULL.
@@ -41,7 +43,7 @@ public final class ElementFunctions {
     }
 
     private static boolean isEqual(PgArray array, int index, @Nullable Object wanted) {
-Interrupts.check();
+        Interrupts.check();
         return array.elementType().codec().isEqual(array.elements()[index], wanted);
     }
 

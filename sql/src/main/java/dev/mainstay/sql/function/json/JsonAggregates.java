@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function.json;
 
-import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
@@ -12,8 +12,10 @@ import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.ValueLimit;
 import dev.mainstay.sql.type.json.JsonReader;
 import dev.mainstay.sql.type.json.JsonWriter;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// The aggregates that build JSON, such as `json_agg`.
 final class JsonAggregates {
@@ -38,7 +40,7 @@ final class JsonAggregates {
     }
 
     private static long sizeOf(Json value) {
-Interrupts.check();
+        Interrupts.check();
         return switch (value) {
             case Json.Text text -> VALUE_BYTES + text.value().length();
             case Json.Array array -> VALUE_BYTES + sizeOf(array.elements());
@@ -82,7 +84,7 @@ Interrupts.check();
 
         @Override
         public @Nullable Object result() {
-            return writer.out().isEmpty() ? null : writer.out() + "]";
+            return writer.out().isEmpty() ? null : writer.finish("]");
         }
 
         @Override
@@ -116,7 +118,7 @@ Interrupts.check();
 
         @Override
         public @Nullable Object result() {
-            return writer.out().isEmpty() ? null : writer.out() + " }";
+            return writer.out().isEmpty() ? null : writer.finish(" }");
         }
 
         @Override

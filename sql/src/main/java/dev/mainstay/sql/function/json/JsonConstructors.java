@@ -13,9 +13,11 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.json.JsonReader;
 import dev.mainstay.sql.type.json.JsonWriter;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.Collections;
-import org.jspecify.annotations.Nullable;
 
 /// Functions that build JSON from SQL values.
 final class JsonConstructors {
@@ -46,7 +48,7 @@ final class JsonConstructors {
     private static String text(CallSite call, @Nullable Object value, boolean hasLines) {
         var writer = new ToJsonText(call);
         writer.append(value, call.argumentType(0), hasLines);
-        return writer.out().toString();
+        return writer.finish("");
     }
 
     /// The arguments of a variadic function. `VARIADIC array` is expanded to the array's elements;
@@ -83,7 +85,7 @@ final class JsonConstructors {
             }
             writer.append(spread.values[i], spread.type(call, i), false);
         }
-        return writer.out().append(']').toString();
+        return writer.finish("]");
     }
 
     private static @Nullable Json arrayValue(CallSite call, @Nullable Object[] arguments) {
@@ -119,7 +121,7 @@ final class JsonConstructors {
             writer.out().append(" : ");
             writer.append(spread.values[i + 1], spread.type(call, i + 1), false);
         }
-        return writer.out().append('}').toString();
+        return writer.finish("}");
     }
 
     private static @Nullable Json objectValue(CallSite call, @Nullable Object[] arguments) {

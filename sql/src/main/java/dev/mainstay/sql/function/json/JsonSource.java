@@ -6,9 +6,11 @@ import dev.mainstay.sql.type.json.JsonNode;
 import dev.mainstay.sql.type.json.JsonNode.Kind;
 import dev.mainstay.sql.type.json.JsonReader;
 import dev.mainstay.sql.type.json.JsonWriter;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// A json or jsonb value that is being converted to SQL values.
 sealed interface JsonSource {
@@ -62,7 +64,7 @@ sealed interface JsonSource {
 
         @Override
         public @Nullable JsonSource get(String key) {
-Interrupts.check();
+            Interrupts.check();
             int index = node.keys().lastIndexOf(key);
             return index < 0 ? null : new OfText(node.values().get(index), input);
         }

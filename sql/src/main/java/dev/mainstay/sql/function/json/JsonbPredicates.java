@@ -1,10 +1,10 @@
 package dev.mainstay.sql.function.json;
 
-import dev.mainstay.sql.error.Interrupts;
 import static dev.mainstay.sql.function.StrictArguments.array;
 import static dev.mainstay.sql.function.StrictArguments.text;
 import static dev.mainstay.sql.function.json.JsonbFunctions.json;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.ComparisonFunctions;
 import dev.mainstay.sql.type.Json;
@@ -28,7 +28,7 @@ final class JsonbPredicates {
     }
 
     private static boolean exists(Json value, String key) {
-Interrupts.check();
+        Interrupts.check();
         return switch (value) {
             case Json.Members members -> members.indexOf(key) >= 0;
             case Json.Array array -> {
@@ -72,7 +72,7 @@ Interrupts.check();
     }
 
     private static boolean isWithin(Json value, Json part) {
-Interrupts.check();
+        Interrupts.check();
         return switch (part) {
             case Json.Members wanted ->
                     value instanceof Json.Members members && containsAll(members, wanted);

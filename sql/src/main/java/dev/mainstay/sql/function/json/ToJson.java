@@ -12,9 +12,8 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
-import dev.mainstay.sql.type.json.JsonErrors;
-import dev.mainstay.sql.type.json.JsonParser;
 import dev.mainstay.sql.type.json.JsonReader;
+
 import org.jspecify.annotations.Nullable;
 
 /// Converts SQL values to jsonb.
@@ -22,21 +21,14 @@ final class ToJson {
 
     private ToJson() {}
 
-    static Json of(@Nullable Object value, PgType type, CallSite call) {
-        return of(value, type, call, 0);
-    }
-
-    private static Json of(@Nullable Object value, PgType declared, CallSite call, int depth) {
-        if (depth > JsonParser.DEPTH_MAX) {
-            throw JsonErrors.tooDeep();
-        }
+    static Json of(@Nullable Object value, PgType declared, CallSite call) {
         var type =
                 declared.kind() == TypeKind.DOMAIN ? ToJsonText.baseOf(declared, call) : declared;
         if (value == null) {
             return Json.Null.VALUE;
         }
         if (value instanceof PgArray array) {
-            return array(array, 0, new int[1], call, depth + 1);
+            return array(array, 0, new int[1], call);
         }
         if (value instanceof PgRecord row) {
             var names = RowNames.of(row, call);
@@ -45,7 +37,7 @@ final class ToJson {
             for (int i = 0; i < row.fields().length; i++) {
                 if (!row.isDropped(i)) {
                     present.add(names.get(i));
-                    values.add(of(row.fields()[i], row.types().get(i), call, depth + 1));
+                    values.add(of(row.fields()[i], row.types().get(i), call));
                 }
             }
             return JsonReader.members(present, values);
@@ -78,7 +70,7 @@ final class ToJson {
     /// Converts one dimension of an array.
     ///
     /// @param next holds the index of the next element, which the call advances
-    private static Json array(PgArray array, int dimension, int[] next, CallSite call, int depth) {
+    private static Json array(PgArray array, int dimension, int[] next, CallSite call) {
         if (array.dimensions() == 0) {
             return Json.Array.EMPTY;
         }
@@ -86,8 +78,8 @@ final class ToJson {
         for (int i = 0; i < values.length; i++) {
             values[i] =
                     dimension + 1 < array.dimensions()
-                            ? array(array, dimension + 1, next, call, depth + 1)
-                            : of(array.elements()[next[0]++], array.elementType(), call, depth);
+                            ? array(array, dimension + 1, next, call)
+                            : of(array.elements()[next[0]++], array.elementType(), call);
         }
         return new Json.Array(values);
     }

@@ -6,15 +6,15 @@ import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Json;
+import dev.mainstay.sql.type.Nesting;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.ValueLimit;
-import dev.mainstay.sql.type.json.JsonErrors;
-import dev.mainstay.sql.type.json.JsonParser;
 import dev.mainstay.sql.type.json.JsonWriter;
 import dev.mainstay.sql.type.time.IsoText;
+
 import org.jspecify.annotations.Nullable;
 
 /// Writes SQL values as json text. Each text needs a new instance.
@@ -22,7 +22,6 @@ final class ToJsonText {
 
     private final CallSite call;
     private final StringBuilder out = new StringBuilder();
-    private int depth;
 
     ToJsonText(CallSite call) {
         this.call = call;
@@ -41,22 +40,34 @@ final class ToJsonText {
         if (value == null) {
             out.append("null");
         } else if (value instanceof PgArray array) {
-            enter();
             array(array, 0, 0, hasLines);
-            depth--;
         } else if (value instanceof PgRecord row) {
-            enter();
             row(row, hasLines);
-            depth--;
         } else {
             scalar(value, type);
         }
     }
 
-    private void enter() {
-        if (++depth > JsonParser.DEPTH_MAX) {
-            throw JsonErrors.tooDeep();
+    /// Returns the text with `end` appended. Throws 54001 if it nests too deeply.
+    String finish(String end) {
+        var text = out.append(end).toString();
+        // An aggregate in a window goes on after each result.
+        out.setLength(out.length() - end.length());
+        int depth = 0;
+        boolean isInString = false;
+        // A level takes two characters, so a short text needs no count.
+        for (int i = text.length() > 2 * Nesting.JSON.limit() ? 0 : text.length();
+                i < text.length();
+                i++) {
+            switch (text.charAt(i)) {
+                case '\\' -> i++;
+                case '"' -> isInString = !isInString;
+                case '[', '{' -> depth = isInString ? depth : Nesting.JSON.check(depth + 1);
+                case ']', '}' -> depth -= isInString ? 0 : 1;
+                default -> {}
+            }
         }
+        return text;
     }
 
     /// Returns the base type of a domain.

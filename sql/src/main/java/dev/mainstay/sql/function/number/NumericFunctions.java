@@ -1,18 +1,20 @@
 package dev.mainstay.sql.function.number;
 
-import dev.mainstay.sql.error.Interrupts;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.StrictArguments.numeric;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.NumericCodec;
+
+import org.jspecify.annotations.Nullable;
+
 import java.math.BigInteger;
 import java.math.RoundingMode;
-import org.jspecify.annotations.Nullable;
 
 /// Arithmetic, rounding and powers of numeric.
 public final class NumericFunctions {
@@ -22,7 +24,7 @@ public final class NumericFunctions {
 
     private static final int QUICK_GCD_BITS = 20_000;
 
-private static final Numeric TEN = Numeric.of(10);
+    private static final Numeric TEN = Numeric.of(10);
 
     private NumericFunctions() {}
 
@@ -95,21 +97,21 @@ private static final Numeric TEN = Numeric.of(10);
         return Numeric.of(gcd(a.round(scale).unscaled(), b.round(scale).unscaled()), scale);
     }
 
-    /// Takes Euclid's steps while the numbers are long, because `BigInteger.gcd` takes quadratic time
-/// and cannot be interrupted.
-private static BigInteger gcd(BigInteger a, BigInteger b) {
-var x = a.abs();
-var y = b.abs();
-while (y.bitLength() > QUICK_GCD_BITS) {
-Interrupts.check();
-var rest = x.mod(y);
-x = y;
-y = rest;
-}
-return x.gcd(y);
-}
+    /// Takes Euclid's steps while the numbers are long, because `BigInteger.gcd` takes quadratic
+    /// time and cannot be interrupted.
+    private static BigInteger gcd(BigInteger a, BigInteger b) {
+        var x = a.abs();
+        var y = b.abs();
+        while (y.bitLength() > QUICK_GCD_BITS) {
+            Interrupts.check();
+            var rest = x.mod(y);
+            x = y;
+            y = rest;
+        }
+        return x.gcd(y);
+    }
 
-private static Numeric lcm(Numeric a, Numeric b) {
+    private static Numeric lcm(Numeric a, Numeric b) {
         if (!a.isFinite() || !b.isFinite()) {
             return Numeric.NAN;
         }

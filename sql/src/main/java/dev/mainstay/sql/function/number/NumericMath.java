@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.NumericScale;
+
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -96,12 +97,12 @@ public final class NumericMath {
         var sum = BigDecimal.ONE;
         var term = BigDecimal.ONE;
         for (int i = 1; term.abs().compareTo(end) > 0; i++) {
-Interrupts.check();
+            Interrupts.check();
             term = term.multiply(x, exact).divide(BigDecimal.valueOf(i), exact);
             sum = sum.add(term, exact);
         }
         for (int i = 0; i < halvings; i++) {
-Interrupts.check();
+            Interrupts.check();
             sum = sum.multiply(sum, exact);
         }
         return sum;

@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.NumericScale;
+
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -92,7 +93,7 @@ final class NumericPower {
         var square = base;
         var result = BigDecimal.ONE;
         for (long rest = exponent; ; ) {
-Interrupts.check();
+            Interrupts.check();
             if ((rest & 1) != 0) {
                 result = result.multiply(square, precision);
             }

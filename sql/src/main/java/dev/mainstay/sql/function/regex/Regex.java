@@ -1,10 +1,12 @@
 package dev.mainstay.sql.function.regex;
 
 import dev.mainstay.sql.memory.BoundedCache;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// A compiled regular expression. Thread-safe.
 public final class Regex {
@@ -121,34 +123,43 @@ public final class Regex {
         /// Advances to the first match that begins at `from` or later. Returns false if there is
         /// none.
         boolean find(int from) {
-boolean isShorter = re.preference() == RegexNode.Preference.SHORTER;
-if (hasReferences) { return findWithReferences(from, isShorter); }
-int at = possibleStarts.nextSetBit(from);
-if (at >= 0) {
-start = at;
-end = ends.end(text, at, text.length(), isShorter);
-}
-return at >= 0;
-}
+            boolean isShorter = re.preference() == RegexNode.Preference.SHORTER;
+            if (hasReferences) {
+                return findWithReferences(from, isShorter);
+            }
+            int at = possibleStarts.nextSetBit(from);
+            if (at >= 0) {
+                start = at;
+                end = ends.end(text, at, text.length(), isShorter);
+            }
+            return at >= 0;
+        }
 
-/// Tries the starts in rounds, as PostgreSQL's `cfindloop` does: each round reaches to the
-/// first place where a match could end. No later round begins at the end of the text, so an
-/// empty match there can be missed, in PostgreSQL too.
-private boolean findWithReferences(int from, boolean isShorter) {
-int first = from;
-do {
-int last = first > text.length() ? -1 : search.end(text, first, text.length(), true);
-if (last < 0) { return false; }
-for (int at = possibleStarts.nextSetBit(first); at >= 0 && at <= last; at = possibleStarts.nextSetBit(at + 1)) {
-start = at;
-if (findEnd(ends.ends(text, at, text.length()), isShorter)) { return true; }
-}
-first = last + 1;
-} while (first < text.length());
-return false;
-}
+        /// Tries the starts in rounds, as PostgreSQL's `cfindloop` does: each round reaches to the
+        /// first place where a match could end. No later round begins at the end of the text, so an
+        /// empty match there can be missed, in PostgreSQL too.
+        private boolean findWithReferences(int from, boolean isShorter) {
+            int first = from;
+            do {
+                int last =
+                        first > text.length() ? -1 : search.end(text, first, text.length(), true);
+                if (last < 0) {
+                    return false;
+                }
+                for (int at = possibleStarts.nextSetBit(first);
+                        at >= 0 && at <= last;
+                        at = possibleStarts.nextSetBit(at + 1)) {
+                    start = at;
+                    if (findEnd(ends.ends(text, at, text.length()), isShorter)) {
+                        return true;
+                    }
+                }
+                first = last + 1;
+            } while (first < text.length());
+            return false;
+        }
 
-private boolean findEnd(BitSet candidates, boolean isShorter) {
+        private boolean findEnd(BitSet candidates, boolean isShorter) {
             int at = isShorter ? candidates.nextSetBit(0) : candidates.length() - 1;
             while (at >= 0) {
                 end = at;

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function.regex;
 
 import dev.mainstay.sql.error.Interrupts;
+
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -49,7 +50,7 @@ sealed interface SubExpression {
         }
 
         private void count() {
-Interrupts.check();
+            Interrupts.check();
             if (++steps > MAX_STEPS) {
                 throw RegexErrors.tooComplex();
             }

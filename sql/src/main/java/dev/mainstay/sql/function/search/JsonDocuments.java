@@ -8,6 +8,7 @@ import dev.mainstay.sql.type.TsVector;
 import dev.mainstay.sql.type.json.JsonNode;
 import dev.mainstay.sql.type.json.JsonReader;
 import dev.mainstay.sql.type.json.JsonWriter;
+
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,7 +29,8 @@ final class JsonDocuments {
                     "wrong flag type, only arrays and scalars are allowed");
         }
         var found = new HashSet<String>();
-        for (var flag : flags instanceof Json.Array(var elements) ? elements : new Json[] {flags}) {
+        for (var flag :
+                flags instanceof Json.Array(var elements, _) ? elements : new Json[] {flags}) {
             if (!(flag instanceof Json.Text(var name))) {
                 throw wrongFlag("flag array element is not a string");
             }

@@ -1,9 +1,11 @@
 package dev.mainstay.sql.function.search;
 
+import dev.mainstay.sql.error.Interrupts;
+
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import dev.mainstay.sql.error.Interrupts;
+
 /// PostgreSQL's `qsort`, by Bentley and McIlroy. It is not stable, and `ts_rank` depends on which
 /// of several equal elements it puts first.
 record PostgresSort<T>(List<T> list, Comparator<T> order) {

@@ -11,10 +11,12 @@ import dev.mainstay.sql.type.TsQuery;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.search.QueryParser;
 import dev.mainstay.sql.type.search.TsQueryCodec;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// The operators and functions of tsquery that need no configuration.
 final class QueryFunctions {
@@ -35,7 +37,7 @@ final class QueryFunctions {
                                         QueryParser.checkDistance(int4(a[2])),
                                         a[0],
                                         a[1]))
-                .one("tsquery_not", (_, a) -> negate(query(a)))
+                .one("tsquery_not", (_, a) -> query(a).negated())
                 .two("tsq_mcontains", (_, a, b) -> lexemes(query(a)).containsAll(lexemes(query(b))))
                 .two(
                         "tsq_mcontained",
@@ -50,17 +52,7 @@ final class QueryFunctions {
 
     private static TsQuery join(
             TsQuery.Operator operator, int distance, @Nullable Object a, @Nullable Object b) {
-        var left = query(a).root();
-        var right = query(b).root();
-        if (left == null || right == null) {
-            return query(left == null ? b : a);
-        }
-        return new TsQuery(new TsQuery.Binary(operator, distance, left, right));
-    }
-
-    private static TsQuery negate(TsQuery query) {
-        var root = query.root();
-        return root == null ? query : new TsQuery(new TsQuery.Not(root));
+        return query(a).join(operator, distance, query(b));
     }
 
     private static Set<Bytes> lexemes(TsQuery query) {

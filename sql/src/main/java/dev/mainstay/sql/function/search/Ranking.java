@@ -13,13 +13,15 @@ import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.TsQuery;
 import dev.mainstay.sql.type.TsVector;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// `ts_rank`, which weighs how often and how close together the operands occur, and `ts_rank_cd`,
 /// which weighs the covers: the shortest ranges of a document that satisfy the query.
@@ -89,9 +91,9 @@ final class Ranking {
         }
         var operands = new TreeMap<Bytes, TsQuery.Operand>();
         var all = query.operands();
-// Of a word that occurs with and without a prefix mark, the one that sorts first counts.
-new PostgresSort<>(all, Comparator.comparing(TsQuery.Operand::utf8)).sort(0, all.size());
-all.forEach(operand -> operands.putIfAbsent(operand.utf8(), operand));
+        // Of a word that occurs with and without a prefix mark, the one that sorts first counts.
+        new PostgresSort<>(all, Comparator.comparing(TsQuery.Operand::utf8)).sort(0, all.size());
+        all.forEach(operand -> operands.putIfAbsent(operand.utf8(), operand));
         boolean needsAll =
                 query.root() instanceof TsQuery.Binary binary
                         && binary.operator() != TsQuery.Operator.OR;

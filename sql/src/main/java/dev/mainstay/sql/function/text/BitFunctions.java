@@ -1,6 +1,5 @@
 package dev.mainstay.sql.function.text;
 
-import dev.mainstay.sql.type.SubstringSearch;
 import static dev.mainstay.sql.function.StrictArguments.bool;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.int8;
@@ -10,9 +9,12 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.BitCodec;
 import dev.mainstay.sql.type.BitString;
+import dev.mainstay.sql.type.SubstringSearch;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Functions of bit strings: substrings, bitwise operators, shifts, and casts from and to integers.
 public final class BitFunctions {
@@ -74,8 +76,16 @@ public final class BitFunctions {
     }
 
     private static int position(BitString value, BitString part) {
-        if (value.length() == 0) { return 0; }
-return 1 + SubstringSearch.indexOf(i -> value.isSet(i) ? 1 : 0, value.length(), i -> part.isSet(i) ? 1 : 0, part.length(), 0);
+        if (value.length() == 0) {
+            return 0;
+        }
+        return 1
+                + SubstringSearch.indexOf(
+                        i -> value.isSet(i) ? 1 : 0,
+                        value.length(),
+                        i -> part.isSet(i) ? 1 : 0,
+                        part.length(),
+                        0);
     }
 
     @FunctionalInterface

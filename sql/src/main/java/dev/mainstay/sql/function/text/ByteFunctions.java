@@ -1,6 +1,5 @@
 package dev.mainstay.sql.function.text;
 
-import dev.mainstay.sql.type.SubstringSearch;
 import static dev.mainstay.sql.function.StrictArguments.bytes;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.int8;
@@ -9,7 +8,9 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Bytes;
+import dev.mainstay.sql.type.SubstringSearch;
 import dev.mainstay.sql.type.ValueLimit;
+
 import java.util.Arrays;
 
 /// Functions of bytea: lengths, substrings and access to single bits.
@@ -51,7 +52,8 @@ public final class ByteFunctions {
     }
 
     private static int position(byte[] bytes, byte[] part) {
-        return SubstringSearch.indexOf(i -> bytes[i], bytes.length, i -> part[i], part.length, 0) + 1;
+        return SubstringSearch.indexOf(i -> bytes[i], bytes.length, i -> part[i], part.length, 0)
+                + 1;
     }
 
     private static void registerParts(Builtins builtins) {

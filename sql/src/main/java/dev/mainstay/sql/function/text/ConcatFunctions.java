@@ -1,6 +1,5 @@
 package dev.mainstay.sql.function.text;
 
-import dev.mainstay.sql.type.SubstringSearch;
 import static dev.mainstay.sql.function.StrictArguments.array;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
@@ -9,11 +8,14 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
+import dev.mainstay.sql.type.SubstringSearch;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.ValueLimit;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Functions that join values into one text, and that split a text.
 public final class ConcatFunctions {

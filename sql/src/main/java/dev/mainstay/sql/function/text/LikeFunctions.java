@@ -1,13 +1,14 @@
 package dev.mainstay.sql.function.text;
 
-import dev.mainstay.sql.error.Interrupts;
 import static dev.mainstay.sql.function.StrictArguments.bytes;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Bytes;
+
 import java.nio.charset.StandardCharsets;
 
 /// LIKE and ILIKE: `_` matches one character, `%` any number of characters, and `\` escapes the
@@ -89,7 +90,7 @@ public final class LikeFunctions {
 
     /// Returns the next index at which the pattern after the last `%` could match, or -1.
     private static int retry(String text, int last, String pattern, int p) {
-Interrupts.check();
+        Interrupts.check();
         char wanted = p < pattern.length() ? pattern.charAt(p) : '_';
         return wanted == '_' || wanted == '%' || wanted == '\\'
                 ? last + Character.charCount(text.codePointAt(last))

@@ -1,13 +1,14 @@
 package dev.mainstay.sql.function.text;
 
-import dev.mainstay.sql.error.Interrupts;
 import static dev.mainstay.sql.function.StrictArguments.bytes;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Texts;
+
 import java.util.Arrays;
 
 /// Functions that pad and trim text.
@@ -52,7 +53,7 @@ public final class PaddingFunctions {
         int start = 0;
         int end = text.length();
         while (isLeft && start < end) {
-Interrupts.check();
+            Interrupts.check();
             int c = text.codePointAt(start);
             if (set.indexOf(c) < 0) {
                 break;
@@ -60,7 +61,7 @@ Interrupts.check();
             start += Character.charCount(c);
         }
         while (isRight && start < end) {
-Interrupts.check();
+            Interrupts.check();
             int c = text.codePointBefore(end);
             if (set.indexOf(c) < 0) {
                 break;
@@ -86,7 +87,7 @@ Interrupts.check();
     }
 
     private static boolean contains(Bytes set, byte wanted) {
-Interrupts.check();
+        Interrupts.check();
         for (byte b : set.bytes()) {
             if (b == wanted) {
                 return true;

@@ -1,12 +1,12 @@
 package dev.mainstay.sql.function.text;
 
-import dev.mainstay.sql.type.SubstringSearch;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.type.SubstringSearch;
 import dev.mainstay.sql.type.Texts;
 import dev.mainstay.sql.type.ValueLimit;
 
@@ -114,26 +114,28 @@ public final class TextFunctions {
 
     private static String replace(String text, String from, String to) {
         int count = from.isEmpty() ? 0 : count(text, from);
-if (count == 0) { return text; }
-long length = text.length() + count * (long) (to.length() - from.length());
-ValueLimit.checkExact(length, text, to);
-var result = new StringBuilder((int) length);
-int start = 0;
-for (int i = 0; i < count; i++) {
-int end = SubstringSearch.indexOf(text, from, start);
-result.append(text, start, end).append(to);
-start = end + from.length();
-}
-return result.append(text, start, text.length()).toString();
-}
+        if (count == 0) {
+            return text;
+        }
+        long length = text.length() + count * (long) (to.length() - from.length());
+        ValueLimit.checkExact(length, text, to);
+        var result = new StringBuilder((int) length);
+        int start = 0;
+        for (int i = 0; i < count; i++) {
+            int end = SubstringSearch.indexOf(text, from, start);
+            result.append(text, start, end).append(to);
+            start = end + from.length();
+        }
+        return result.append(text, start, text.length()).toString();
+    }
 
-/// Counts the occurrences of a part that is not empty, from the left and without overlaps.
-private static int count(String text, String part) {
-int count = 0;
-for (int at = SubstringSearch.indexOf(text, part, 0); at >= 0; count++) {
-at = SubstringSearch.indexOf(text, part, at + part.length());
-}
-return count;
+    /// Counts the occurrences of a part that is not empty, from the left and without overlaps.
+    private static int count(String text, String part) {
+        int count = 0;
+        for (int at = SubstringSearch.indexOf(text, part, 0); at >= 0; count++) {
+            at = SubstringSearch.indexOf(text, part, at + part.length());
+        }
+        return count;
     }
 
     /// Replaces each character of `from` with the one at the same index in `to`, or removes it if
@@ -214,7 +216,7 @@ return count;
     /// Delimiters are found from the left, which matters when they overlap.
     private static String fieldFromEnd(String text, String delimiter, int number) {
         int fields = count(text, delimiter) + 1;
-int fromStart = fields + number + 1;
+        int fromStart = fields + number + 1;
         return fromStart < 1 ? "" : fieldFromStart(text, delimiter, fromStart);
     }
 }

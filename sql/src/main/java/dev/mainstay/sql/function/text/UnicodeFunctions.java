@@ -1,12 +1,14 @@
 package dev.mainstay.sql.function.text;
 
-import dev.mainstay.sql.type.CheckedChars;
 import static dev.mainstay.sql.function.StrictArguments.text;
+
+import com.ibm.icu.text.Normalizer2;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
-import com.ibm.icu.text.Normalizer2;
+import dev.mainstay.sql.type.CheckedChars;
+
 import java.util.HexFormat;
 import java.util.Locale;
 
@@ -17,21 +19,19 @@ public final class UnicodeFunctions {
 
     public static void register(Builtins builtins) {
         builtins.one("unistr", (_, a) -> new Escapes(text(a)).decode())
-                .two(
-                        "unicode_normalize_func",
-                        (_, a, b) -> normalize(text(a), form(text(b))))
+                .two("unicode_normalize_func", (_, a, b) -> normalize(text(a), form(text(b))))
                 .two(
                         "unicode_is_normalized",
                         (_, a, b) -> form(text(b)).isNormalized(CheckedChars.of(text(a))));
     }
 
     private static String normalize(String text, Normalizer2 form) {
-return form.normalize(CheckedChars.of(text));
-}
+        return form.normalize(CheckedChars.of(text));
+    }
 
-/// Returns a normalizer of ICU. Ordering a run of combining marks takes quadratic time, and the
-/// JDK's normalizer cannot be interrupted.
-private static Normalizer2 form(String name) {
+    /// Returns a normalizer of ICU. Ordering a run of combining marks takes quadratic time, and the
+    /// JDK's normalizer cannot be interrupted.
+    private static Normalizer2 form(String name) {
         return switch (name.toUpperCase(Locale.ROOT)) {
             case "NFC" -> Normalizer2.getNFCInstance();
             case "NFD" -> Normalizer2.getNFDInstance();

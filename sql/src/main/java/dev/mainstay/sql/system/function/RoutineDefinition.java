@@ -1,12 +1,13 @@
 package dev.mainstay.sql.system.function;
 
-import dev.mainstay.sql.type.SubstringSearch;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.service.StoredSqlDisplay;
 import dev.mainstay.sql.type.IdentifierQuoting;
+import dev.mainstay.sql.type.SubstringSearch;
 import dev.mainstay.sql.type.ValueLimit;
+
 import java.util.Set;
 
 /// `pg_get_functiondef`: a routine as its CREATE statement.

@@ -4,6 +4,7 @@ import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Texts;
+
 import java.nio.charset.StandardCharsets;
 
 /// The codec of `json`, which keeps the text as it was written. SQL cannot compare json; this codec
@@ -26,6 +27,11 @@ final class JsonCodec implements Codec {
         var text = BinaryInput.text(binary);
         JsonNode.check(text);
         return text;
+    }
+
+    @Override
+    public Object load(byte[] stored) {
+        return BinaryInput.text(stored);
     }
 
     @Override

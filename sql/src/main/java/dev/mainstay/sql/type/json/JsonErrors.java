@@ -23,12 +23,6 @@ public final class JsonErrors {
                 .withDetail("\\u0000 cannot be converted to text.");
     }
 
-    /// Returns error 54001, which PostgreSQL raises when deep nesting exhausts its stack.
-    public static SqlException tooDeep() {
-        return new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
-                .withHint("The value is nested too deeply.");
-    }
-
     /// Returns an error's context: the line up to the error, with its beginning cut off if it is
     /// long.
     static String where(String input, int line, int lineStart, int end, boolean isAtEnd) {

@@ -31,13 +31,14 @@ public record JsonNode(
         }
     }
 
+    /// Parses the text of a json value, however deep it is.
     public static JsonNode parse(String input) {
-        return JsonParser.parse(input, true, new Nodes());
+        return JsonParser.parse(input, true, false, new Nodes());
     }
 
     /// Validates a text without building a value.
     public static void check(String input) {
-        JsonParser.parse(input, false, new Nothing());
+        JsonParser.parse(input, false, true, new Nothing());
     }
 
     public boolean isScalar() {

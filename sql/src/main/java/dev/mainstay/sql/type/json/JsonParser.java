@@ -1,17 +1,16 @@
 package dev.mainstay.sql.type.json;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.type.Nesting;
 import dev.mainstay.sql.type.ValueLimit;
 import dev.mainstay.sql.type.json.JsonLexer.Token;
+
 import java.util.List;
 
 /// Parses a JSON text, and passes its values to a [Builder].
 ///
 /// @param <T> the type of the built values
 public final class JsonParser<T> {
-
-    /// Deeper nesting is refused, so that nothing that walks a value runs out of stack.
-    public static final int DEPTH_MAX = 1000;
 
     /// Builds the parsed values. `start` and `end` are a value's range in the text.
     ///
@@ -36,20 +35,24 @@ public final class JsonParser<T> {
     private static final long VALUE_BYTES = 16;
 
     private final JsonLexer lexer;
+    private final boolean isLimited;
     private final Builder<T> builder;
     private int depth;
     private long values;
 
-    private JsonParser(String input, boolean isDecoding, Builder<T> builder) {
+    private JsonParser(String input, boolean isDecoding, boolean isLimited, Builder<T> builder) {
         lexer = new JsonLexer(input, isDecoding);
+        this.isLimited = isLimited;
         this.builder = builder;
     }
 
     /// Parses a whole text.
     ///
     /// @param isDecoding true to unescape strings
-    public static <T> T parse(String input, boolean isDecoding, Builder<T> builder) {
-        var parser = new JsonParser<>(input, isDecoding, builder);
+    /// @param isLimited true to enforce [Nesting#JSON]
+    public static <T> T parse(
+            String input, boolean isDecoding, boolean isLimited, Builder<T> builder) {
+        var parser = new JsonParser<>(input, isDecoding, isLimited, builder);
         parser.lexer.next();
         var value = parser.value();
         if (parser.lexer.token() != Token.END) {
@@ -83,8 +86,9 @@ public final class JsonParser<T> {
     }
 
     private void enter() {
-        if (++depth > DEPTH_MAX) {
-            throw JsonErrors.tooDeep();
+        depth++;
+        if (isLimited) {
+            Nesting.JSON.check(depth);
         }
         lexer.next();
     }

@@ -7,7 +7,9 @@ import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
+
 import java.util.List;
+import java.util.function.BiFunction;
 
 /// Parses text into jsonb values.
 public final class JsonReader implements JsonParser.Builder<Json> {
@@ -22,21 +24,33 @@ public final class JsonReader implements JsonParser.Builder<Json> {
     }
 
     public static Json read(String text) {
-        return JsonParser.parse(text, true, new JsonReader(text));
+        return JsonParser.parse(text, true, true, new JsonReader(text));
+    }
+
+    /// Parses a text from storage, however deep it is.
+    static Json readUnlimited(String text) {
+        return JsonParser.parse(text, true, false, new JsonReader(text));
     }
 
     @Override
     public Json object(int start, int end, List<String> keys, List<Json> values) {
-        return members(keys, values);
+        return members(keys, values, Json.Members::unlimited);
     }
 
     /// Builds an object. For a duplicate key the last value wins.
     public static Json.Members members(List<String> keys, List<Json> values) {
+        return members(keys, values, Json.Members::new);
+    }
+
+    private static Json.Members members(
+            List<String> keys,
+            List<Json> values,
+            BiFunction<String[], Json[], Json.Members> constructor) {
         if (keys.isEmpty()) {
             return Json.Members.EMPTY;
         }
         if (isSorted(keys)) {
-            return new Json.Members(keys.toArray(String[]::new), values.toArray(Json[]::new));
+            return constructor.apply(keys.toArray(String[]::new), values.toArray(Json[]::new));
         }
         var order = new CheckedList<Integer>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
@@ -54,7 +68,7 @@ public final class JsonReader implements JsonParser.Builder<Json> {
                 found.add(values.get(index));
             }
         }
-        return new Json.Members(names.toArray(String[]::new), found.toArray(Json[]::new));
+        return constructor.apply(names.toArray(String[]::new), found.toArray(Json[]::new));
     }
 
     private static boolean isSorted(List<String> keys) {
@@ -70,7 +84,7 @@ public final class JsonReader implements JsonParser.Builder<Json> {
     public Json array(int start, int end, List<Json> elements) {
         return elements.isEmpty()
                 ? Json.Array.EMPTY
-                : new Json.Array(elements.toArray(Json[]::new));
+                : Json.Array.unlimited(elements.toArray(Json[]::new));
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Json;
+
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -40,11 +41,17 @@ final class JsonbCodec implements Codec {
 
     @Override
     public Object load(byte[] row, int from, int to) {
-        if (to - from < NodeHeap.LARGE && row[from + 1] == '{') {
-            return new Json.Members(new StoredJsonObject(Arrays.copyOfRange(row, from + 1, to)));
+        if (to - from >= NodeHeap.LARGE) {
+            return JsonReader.readUnlimited(BinaryInput.text(row, from + 1, to - from - 1));
         }
-        var value = to - from < NodeHeap.LARGE ? StoredJsonReader.read(row, from + 1, to) : null;
-        return value != null ? value : Codec.super.load(row, from, to);
+        return row[from + 1] == '{'
+                ? new Json.Members(new StoredJsonObject(Arrays.copyOfRange(row, from + 1, to)))
+                : StoredJsonReader.read(row, from + 1, to);
+    }
+
+    @Override
+    public Object load(byte[] stored) {
+        return load(stored, 0, stored.length);
     }
 
     @Override

@@ -2,7 +2,7 @@ package dev.mainstay.sql.type.json;
 
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.JsonEntries;
-import java.nio.charset.StandardCharsets;
+
 import org.jspecify.annotations.Nullable;
 
 /// The text of a jsonb object of a stored row, in which one value can be found without parsing the
@@ -35,6 +35,11 @@ final class StoredJsonObject implements JsonEntries {
     }
 
     @Override
+    public int depth() {
+        return parse().depth();
+    }
+
+    @Override
     public @Nullable Json get(String key) {
         return parsed == null && searches++ < SEARCHES_MAX && canFind(key)
                 ? find(key)
@@ -51,10 +56,7 @@ final class StoredJsonObject implements JsonEntries {
     }
 
     private Json read(int from, int to) {
-        var value = StoredJsonReader.read(text, from, to);
-        return value != null
-                ? value
-                : JsonReader.read(new String(text, from, to - from, StandardCharsets.UTF_8));
+        return StoredJsonReader.read(text, from, to);
     }
 
     /// Accepts the keys whose characters are written as one byte each.

@@ -2,16 +2,14 @@ package dev.mainstay.sql.type.json;
 
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.NumericCodec;
+
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
 /// Reads a jsonb value of a stored row. [JsonWriter] has written the text, so it is valid, its keys
 /// are sorted and unique, and a blank follows each comma and colon. Relying on that is several
 /// times as fast as [JsonReader].
 final class StoredJsonReader {
-    /// Deeper values are left to [JsonReader], which guards the stack.
-    private static final int DEPTH_MAX = 32;
 
     private static final int FIRST_SIZE = 4;
 
@@ -25,16 +23,15 @@ final class StoredJsonReader {
         end = to;
     }
 
-    /// Returns the value, or null if it is nested too deeply.
-    static @Nullable Json read(byte[] bytes, int from, int to) {
-        return new StoredJsonReader(bytes, from, to).value(0);
+    static Json read(byte[] bytes, int from, int to) {
+        return new StoredJsonReader(bytes, from, to).value();
     }
 
-    private @Nullable Json value(int depth) {
+    private Json value() {
         return switch (bytes[at]) {
             case '"' -> new Json.Text(string());
-            case '{' -> depth < DEPTH_MAX ? members(depth + 1) : null;
-            case '[' -> depth < DEPTH_MAX ? array(depth + 1) : null;
+            case '{' -> members();
+            case '[' -> array();
             case 't' -> word("true", Json.Bool.TRUE);
             case 'f' -> word("false", Json.Bool.FALSE);
             case 'n' -> word("null", Json.Null.VALUE);
@@ -47,7 +44,7 @@ final class StoredJsonReader {
         return value;
     }
 
-    private @Nullable Json members(int depth) {
+    private Json members() {
         if (bytes[at + 1] == '}') {
             return word("{}", Json.Members.EMPTY);
         }
@@ -63,16 +60,12 @@ final class StoredJsonReader {
             at++;
             keys[size] = string();
             at += ": ".length();
-            var value = value(depth);
-            if (value == null) {
-                return null;
-            }
-            values[size++] = value;
+            values[size++] = value();
         } while (bytes[at++] == ',');
-        return new Json.Members(Arrays.copyOf(keys, size), Arrays.copyOf(values, size));
+        return Json.Members.unlimited(Arrays.copyOf(keys, size), Arrays.copyOf(values, size));
     }
 
-    private @Nullable Json array(int depth) {
+    private Json array() {
         if (bytes[at + 1] == ']') {
             return word("[]", Json.Array.EMPTY);
         }
@@ -83,13 +76,9 @@ final class StoredJsonReader {
                 elements = Arrays.copyOf(elements, 2 * size);
             }
             at++;
-            var value = value(depth);
-            if (value == null) {
-                return null;
-            }
-            elements[size++] = value;
+            elements[size++] = value();
         } while (bytes[at++] == ',');
-        return new Json.Array(Arrays.copyOf(elements, size));
+        return Json.Array.unlimited(Arrays.copyOf(elements, size));
     }
 
     private String string() {

@@ -4,10 +4,13 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Ascii;
+import dev.mainstay.sql.type.Nesting;
 import dev.mainstay.sql.type.TsQuery;
 import dev.mainstay.sql.type.TsVector;
-import java.util.function.Function;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.function.Function;
 
 /// Parses the syntax of tsquery, and the forgiving syntax of `websearch_to_tsquery`. The caller
 /// turns each word into a part of the query, so it can stem the word or drop it.
@@ -15,6 +18,9 @@ public final class QueryParser {
 
     private final LexemeScanner in;
     private final Function<TsQuery.Operand, QueryPart> words;
+
+    /// How many parentheses and negations enclose the current operand.
+    private int depth;
 
     private QueryParser(String text, Function<TsQuery.Operand, QueryPart> words) {
         this.in = new LexemeScanner(text, "tsquery");
@@ -102,10 +108,15 @@ public final class QueryParser {
             throw in.error(SqlState.SYNTAX_ERROR, "no operand in tsquery");
         }
         if (in.accept('!')) {
-            return operand().negated();
+            Nesting.TS_QUERY.check(++depth);
+            var query = operand().negated();
+            depth--;
+            return query;
         }
         if (in.accept('(')) {
+            Nesting.TS_QUERY.check(++depth);
             var query = disjunction();
+            depth--;
             if (!in.accept(')')) {
                 throw in.syntaxError();
             }

@@ -8,6 +8,9 @@ import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.TsQuery;
 import dev.mainstay.sql.type.TsVector;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -83,6 +86,15 @@ public final class TsQueryCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
+        return new TsQuery(read(binary));
+    }
+
+    @Override
+    public Object load(byte[] stored) {
+        return TsQuery.unlimited(read(stored));
+    }
+
+    private static TsQuery.@Nullable Node read(byte[] binary) {
         var in = ByteBuffer.wrap(binary);
         // An operator precedes its operands, so the tree is built from the last item to the first.
         var items = new CheckedList<Function<List<TsQuery.Node>, TsQuery.Node>>();
@@ -103,7 +115,7 @@ public final class TsQueryCodec implements Codec {
         if (operands.size() > 1) {
             throw invalid("malformed tsquery: extra nodes");
         }
-        return new TsQuery(operands.isEmpty() ? null : operands.getFirst());
+        return operands.isEmpty() ? null : operands.getFirst();
     }
 
     /// Reads an item, as a function that takes the item's operands from a stack.

@@ -1,13 +1,69 @@
 package dev.mainstay.sql.type.json.path;
 
 import dev.mainstay.sql.type.Json;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
-/// A parsed jsonpath.
-///
-/// @param isLax true in lax mode, which unwraps arrays and ignores structural errors
-public record JsonPath(boolean isLax, Node root) {
+import java.util.List;
+import java.util.Objects;
+
+/// A jsonpath. A path from storage is parsed only when it runs, so that a path of any depth can be
+/// read, compared and dumped. Thread-safe.
+public final class JsonPath {
+
+    /// @param isLax true in lax mode, which unwraps arrays and ignores structural errors
+    record Tree(boolean isLax, Node root) {}
+
+    /// At least one of the two forms is known. Races are harmless: every thread would compute the
+    /// same immutable value.
+    private @Nullable Tree tree;
+
+    private @Nullable String text;
+
+    JsonPath(Tree tree) {
+        this.tree = tree;
+    }
+
+    /// @param text what [PathWriter] has written
+    JsonPath(String text) {
+        this.text = text;
+    }
+
+    public boolean isLax() {
+        return tree().isLax();
+    }
+
+    public Node root() {
+        return tree().root();
+    }
+
+    private Tree tree() {
+        var known = tree;
+        if (known == null) {
+            known = PathParser.parseStored(Objects.requireNonNull(text));
+            tree = known;
+        }
+        return known;
+    }
+
+    String text() {
+        var known = text;
+        if (known == null) {
+            known = PathWriter.write(this);
+            text = known;
+        }
+        return known;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof JsonPath path && text().equals(path.text());
+    }
+
+    @Override
+    public int hashCode() {
+        return text().hashCode();
+    }
 
     /// An expression that yields items, or a predicate.
     public sealed interface Node {}

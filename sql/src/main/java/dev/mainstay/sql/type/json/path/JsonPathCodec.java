@@ -6,6 +6,7 @@ import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Texts;
+
 import java.nio.charset.StandardCharsets;
 
 /// The codec of `jsonpath`. SQL cannot compare paths; this codec orders them as text.
@@ -20,7 +21,7 @@ public final class JsonPathCodec implements Codec {
 
     @Override
     public String format(Object value, Formats formats) {
-        return PathWriter.write((JsonPath) value);
+        return ((JsonPath) value).text();
     }
 
     @Override
@@ -33,6 +34,11 @@ public final class JsonPathCodec implements Codec {
                     SqlState.INTERNAL_ERROR, "unsupported jsonpath version number: " + binary[0]);
         }
         return PathParser.parse(BinaryInput.text(binary, 1, binary.length - 1));
+    }
+
+    @Override
+    public Object load(byte[] stored) {
+        return new JsonPath(BinaryInput.text(stored, 1, stored.length - 1));
     }
 
     @Override

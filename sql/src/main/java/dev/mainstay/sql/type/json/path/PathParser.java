@@ -6,22 +6,22 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Json;
+import dev.mainstay.sql.type.Nesting;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
-import dev.mainstay.sql.type.json.JsonErrors;
 import dev.mainstay.sql.type.json.path.JsonPath.*;
 import dev.mainstay.sql.type.json.path.PathLexer.Kind;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Parses a jsonpath. Predicates and expressions share one grammar, and [#isPredicate] then detects
 /// either in the wrong position.
 final class PathParser {
-
-    private static final int DEPTH_MAX = 500;
 
     private static final Map<String, Operator> COMPARISONS =
             Map.of(
@@ -33,16 +33,29 @@ final class PathParser {
                     ">=", Operator.GREATER_OR_EQUAL);
 
     private final PathLexer lexer;
+    private final boolean isLimited;
     private int depth;
     private int filters;
     private int subscripts;
 
-    private PathParser(String input) {
+    private PathParser(String input, boolean isLimited) {
         lexer = new PathLexer(input);
+        this.isLimited = isLimited;
     }
 
     static JsonPath parse(String input) {
-        var parser = new PathParser(input);
+        var tree = parse(input, true);
+        PathDepth.check(tree.root());
+        return new JsonPath(tree);
+    }
+
+    /// Parses a path from storage, however deep it is.
+    static JsonPath.Tree parseStored(String input) {
+        return parse(input, false);
+    }
+
+    private static JsonPath.Tree parse(String input, boolean isLimited) {
+        var parser = new PathParser(input, isLimited);
         parser.lexer.next();
         boolean isStrict = parser.lexer.isKeyword("strict");
         if (isStrict || parser.lexer.isKeyword("lax")) {
@@ -60,7 +73,7 @@ final class PathParser {
         if (parser.lexer.kind() != Kind.END) {
             throw parser.lexer.syntaxError();
         }
-        return new JsonPath(!isStrict, root);
+        return new JsonPath.Tree(!isStrict, root);
     }
 
     static boolean isPredicate(Node node) {
@@ -85,10 +98,16 @@ final class PathParser {
         return node;
     }
 
-    private Node or() {
-        if (++depth > DEPTH_MAX) {
-            throw JsonErrors.tooDeep();
+    /// Counts a level of recursion. A level of the tree is written with up to two, as in `-(…)`.
+    private void enter() {
+        depth++;
+        if (isLimited) {
+            Nesting.JSON_PATH.check(depth / 2);
         }
+    }
+
+    private Node or() {
+        enter();
         var left = and();
         while (lexer.is("||")) {
             predicate(left);
@@ -203,9 +222,7 @@ final class PathParser {
         if (!isMinus && !lexer.is("+")) {
             return chain();
         }
-        if (++depth > DEPTH_MAX) {
-            throw JsonErrors.tooDeep();
-        }
+        enter();
         lexer.next();
         var argument = expression(sign());
         depth--;
