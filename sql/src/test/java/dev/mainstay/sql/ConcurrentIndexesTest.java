@@ -164,8 +164,10 @@ class ConcurrentIndexesTest {
                         "select count(*) from t"
                                 + (partial < 0 ? "" : index.create.substring(partial)));
         var storage = admin.ask("select relfilenode from pg_class where relname = 'i'");
-        assertThat(rows).startsWith(keys(Integer.parseInt(storage.split("\n", 2)[0])) + "\n");
+        int keys = keys(Integer.parseInt(storage.split("\n", 2)[0]));
         admin.ask("commit");
+        // A partial index has a record beside each entry.
+        assertThat(keys).isEqualTo(Integer.parseInt(rows.split("\n", 2)[0]) * (partial < 0 ? 1 : 2));
     }
 
     private int keys(int storage) {

@@ -181,6 +181,6 @@ public final class ColumnMap {
                 i.options(),
                 i.isDeferrable(),
                 i.classOptions(),
-                i.exclusionOperators());
+                i.exclusionOperators(), i.hasRecords());
     }
 }

@@ -95,7 +95,7 @@ final class EtcdTable {
                 true,
                 "btree",
                 Map.of(),
-                false);
+                false, List.of(), List.of(), false);
     }
 
     private static Column column(int number, String name, int type, @Nullable String generated) {

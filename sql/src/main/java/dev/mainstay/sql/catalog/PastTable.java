@@ -160,7 +160,7 @@ public record PastTable(
                 i.options(),
                 i.isDeferrable(),
                 i.classOptions(),
-                i.exclusionOperators());
+                i.exclusionOperators(), i.hasRecords());
     }
 
     /// Other objects in an index's SQL may mean something else today.

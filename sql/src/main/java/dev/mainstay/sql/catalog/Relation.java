@@ -226,6 +226,7 @@ public record Relation(
     /// @param classOptions the options of each part's operator class; empty if no part has any
     /// @param exclusionOperators the operator of each part if the index enforces an exclusion
     ///   constraint, else empty
+    /// @param hasRecords whether the index records the entries that it made for each row
     public record Index(
             int oid,
             String name,
@@ -242,42 +243,7 @@ public record Relation(
             Map<String, String> options,
             boolean isDeferrable,
             List<Map<String, String>> classOptions,
-            List<Integer> exclusionOperators) {
-
-        /// Creates an index without options of operator classes, and of no exclusion constraint.
-        public Index(
-                int oid,
-                String name,
-                int storage,
-                List<Part> parts,
-                List<Integer> included,
-                boolean isUnique,
-                boolean isPrimary,
-                boolean areNullsDistinct,
-                @Nullable String predicate,
-                boolean isReady,
-                boolean isValid,
-                String method,
-                Map<String, String> options,
-                boolean isDeferrable) {
-            this(
-                    oid,
-                    name,
-                    storage,
-                    parts,
-                    included,
-                    isUnique,
-                    isPrimary,
-                    areNullsDistinct,
-                    predicate,
-                    isReady,
-                    isValid,
-                    method,
-                    options,
-                    isDeferrable,
-                    List.of(),
-                    List.of());
-        }
+            List<Integer> exclusionOperators, boolean hasRecords) {
 
         /// Returns whether the index has one entry for each row, in the order of its columns. Every
         /// other method has an entry for each token of a row.
@@ -307,7 +273,22 @@ public record Relation(
                     options,
                     isDeferrable,
                     classOptions,
-                    exclusionOperators);
+                    exclusionOperators, hasRecords);
+        }
+
+        /// Returns how many of the first parts are columns of the table.
+        public int plainColumns() {
+            return (int) parts.stream().takeWhile(part -> part.column() != 0).count();
+        }
+
+        public boolean hasExpressions() {
+            return plainColumns() < parts.size();
+        }
+
+        /// Returns whether the index may hold entries of rows that were deleted or changed. Without
+        /// records, a writer finds a row's entries by an evaluation that may give another result.
+        public boolean mayHaveStaleEntries() {
+            return !hasRecords && !isPrimary && (predicate != null || hasExpressions());
         }
 
         /// Returns whether the table's rows are stored under this index's keys.

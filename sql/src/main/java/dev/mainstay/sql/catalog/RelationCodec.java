@@ -233,7 +233,7 @@ final class RelationCodec {
                 .uses(Feature.INDEX_METHODS, !index.isBtree())
                 .since(Feature.INDEX_METHODS)
                 .list(index.classOptions(), CatalogFieldWriter::texts)
-                .numbers(index.exclusionOperators());
+                .numbers(index.exclusionOperators()).since(Feature.ENTRY_RECORDS).flag(index.hasRecords());
     }
 
     private static Index index(CatalogFieldReader from) {
@@ -253,7 +253,7 @@ final class RelationCodec {
                 from.texts(),
                 from.flag(),
                 from.list(CatalogFieldReader::texts),
-                from.numbers());
+                from.numbers(), from.flag());
     }
 
     private static boolean isTextSearchKey(int type) {

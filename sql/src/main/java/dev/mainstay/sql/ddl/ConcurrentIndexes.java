@@ -156,7 +156,7 @@ public final class ConcurrentIndexes {
         int copyOid = ddl.newOid();
         var copy = new IndexDraft(IndexDraft.updated(index, ddl));
         copy.name = freeName(ddl, table, index, "ccnew");
-        copy.storage = copyOid;
+        copy.useNewStorage(copyOid, ddl);
         copy.isReady = false;
         copy.isValid = false;
         var draft = new RelationDraft(table);
@@ -188,6 +188,7 @@ public final class ConcurrentIndexes {
         var rebuilt = new IndexDraft(original);
         rebuilt.storage = copy.storage();
         rebuilt.parts = copy.parts();
+        rebuilt.hasRecords = copy.hasRecords();
         rebuilt.isReady = true;
         rebuilt.isValid = true;
         var old = new IndexDraft(original);

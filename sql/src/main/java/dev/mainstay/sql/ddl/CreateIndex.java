@@ -156,6 +156,7 @@ final class CreateIndex {
             index.predicate = condition.text();
             references.addAll(condition.references(index.oid, table.oid));
         }
+        index.useNewStorage(index.oid, ddl);
         index.options = StorageParameters.ofIndex(method).read(options);
         table.references.addAll(references);
         return index;

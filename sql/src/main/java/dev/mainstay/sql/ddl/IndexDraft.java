@@ -3,6 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.txn.Feature;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ final class IndexDraft {
     List<Integer> exclusionOperators = List.of();
     boolean isReady = true;
     boolean isValid = true;
+    boolean hasRecords;
 
     IndexDraft(int oid) {
         this.oid = oid;
@@ -49,6 +51,15 @@ final class IndexDraft {
         exclusionOperators = index.exclusionOperators();
         isReady = index.isReady();
         isValid = index.isValid();
+        hasRecords = index.hasRecords();
+    }
+
+    /// Gives the index an empty storage, whose entries will have the newest form that every member
+    /// can maintain.
+    void useNewStorage(int number, DdlStatement ddl) {
+        storage = number;
+        hasRecords =
+                ddl.allows(Feature.ENTRY_RECORDS) && (predicate != null || build().hasExpressions());
     }
 
     Index build() {
@@ -73,7 +84,7 @@ final class IndexDraft {
                 options,
                 isDeferrable,
                 List.copyOf(classOptions),
-                List.copyOf(exclusionOperators));
+                List.copyOf(exclusionOperators), hasRecords);
     }
 
     /// Returns the index for a partitioned table, which stores no entries.
@@ -108,7 +119,7 @@ final class IndexDraft {
     /// Returns the index under a new storage number, so that its entries must be rebuilt.
     static Index renumbered(Index index, DdlStatement ddl) {
         var draft = new IndexDraft(updated(index, ddl));
-        draft.storage = ddl.newOid();
+        draft.useNewStorage(ddl.newOid(), ddl);
         return draft.build();
     }
 }

@@ -152,7 +152,7 @@ final class IndexPhases {
                         table,
                         indexOid,
                         index -> {
-                            index.storage = ddl.newOid();
+                            index.useNewStorage(ddl.newOid(), ddl);
                             index.isReady = true;
                         });
         var transactions = ddl.context.transactions();

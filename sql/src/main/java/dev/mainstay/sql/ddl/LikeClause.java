@@ -221,7 +221,7 @@ final class LikeClause {
         copy.name = name;
         copy.parts = parts;
         copy.included = index.included().stream().map(columns::get).toList();
-        copy.storage = oid;
+        copy.useNewStorage(oid, ddl);
         copy.isValid = true;
         table.add(copy.as(oid));
         copies.put(index.oid(), oid);

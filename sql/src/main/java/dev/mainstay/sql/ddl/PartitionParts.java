@@ -1,7 +1,6 @@
 package dev.mainstay.sql.ddl;
 
 import static java.util.Objects.requireNonNull;
-
 import dev.mainstay.sql.catalog.ColumnMap;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
@@ -169,7 +168,7 @@ final class PartitionParts {
                                 ColumnMap.renumbered(
                                         index, column -> columns.number(parent, column)),
                                 ddl));
-        copy.storage = oid;
+        copy.useNewStorage(oid, ddl);
         copy.name =
                 naming.relation(
                         child.name,

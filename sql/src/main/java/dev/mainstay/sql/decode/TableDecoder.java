@@ -5,6 +5,7 @@ import dev.mainstay.sql.decode.ChangedKeys.Space;
 import dev.mainstay.sql.decode.TransactionDecoder.Step;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.row.LargeValue;
+import dev.mainstay.sql.table.EntryRecords;
 import dev.mainstay.sql.table.IndexKeys;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.BeforeImages;
@@ -154,7 +155,7 @@ final class TableDecoder {
     }
 
     private void noteBlocker(ReadView view, int index, ChangedKeys.Entry entry) {
-        if (!entry.has(BOTH)) {
+        if (!entry.has(BOTH) || EntryRecords.isRecord(entry.key())) {
             return;
         }
         var key = entry.key();

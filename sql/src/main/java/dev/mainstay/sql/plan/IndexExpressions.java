@@ -167,11 +167,13 @@ record IndexExpressions(
         if (isOutdated()) {
             return order;
         }
-        for (int i = equal; index.isBtree() && i < expressions.size(); i++) {
+        // A scan can compare only the plain columns of a stale entry with its row.
+        int sorted = index.mayHaveStaleEntries() ? index.plainColumns() : expressions.size();
+        for (int i = equal; index.isBtree() && i < sorted; i++) {
             add(order, graph, expressions.get(i), index.parts().get(i));
         }
         var primary = relation.rowIndex();
-        if (!index.holdsRows()
+        if (!index.holdsRows() && (sorted == expressions.size() || !index.isBtree())
                 && primary != null
                 && primary.parts().stream().noneMatch(this::isOutdated)) {
             for (var part : primary.parts()) {

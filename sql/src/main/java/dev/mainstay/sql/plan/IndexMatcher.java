@@ -121,8 +121,9 @@ final class IndexMatcher {
                 Simplifier.conjuncts(source.predicate()),
                 keys.stream().map(Match::condition).toList(),
                 range.stream().map(Match::condition).toList(),
-                // The scan reads a whole outdated index for an ambiguous value.
-                isOutdated ? List.of() : List.copyOf(exact),
+                // The scan reads a whole outdated index for an ambiguous value, and a stale entry
+                // says nothing about its row.
+                isOutdated || index.mayHaveStaleEntries() ? List.of() : List.copyOf(exact),
                 List.copyOf(bounding),
                 false,
                 isUnique,

@@ -46,7 +46,7 @@ final class IndexPaths {
         rest.addAll(joinClauses);
         rest.removeAll(new HashSet<>(bounds.exact()));
         var use =
-                bounds.index().holdsRows() || !bounds.index().isBtree()
+                bounds.index().holdsRows() || !bounds.index().isBtree() || bounds.index().mayHaveStaleEntries()
                         ? bounds
                         : withEntryUse(table, bounds, rest);
         double filterCost = Costs.of(BaseTable.expressions(rest));

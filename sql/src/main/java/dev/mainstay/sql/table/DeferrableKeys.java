@@ -13,6 +13,7 @@ import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the DEFERRABLE unique constraints of one table. Rows may share a key until the end of the
@@ -46,13 +47,18 @@ final class DeferrableKeys {
     }
 
     static Constraint constraint(Relation table, Relation.Index index) {
+        return Objects.requireNonNull(findConstraint(table, index), index.name());
+    }
+
+    /// Returns the constraint that an index enforces, or null.
+    static @Nullable Constraint findConstraint(Relation table, Relation.Index index) {
         for (var constraint : table.constraints()) {
             if (constraint.kind() != ConstraintKind.FOREIGN_KEY
                     && constraint.index() == index.oid()) {
                 return constraint;
             }
         }
-        throw new AssertionError("no constraint has the index " + index.name());
+        return null;
     }
 
     /// Throws 23505 if two rows have the key. First waits for concurrent checks of the same key,

@@ -84,11 +84,12 @@ public final class ExpressionSampler {
     /// Passes keys of the index to `add`, and returns the number of all its entries.
     private long read(Relation.Index index, Consumer<byte[]> add) {
         var from = TableLayout.prefix(index.storage());
+        var to = EntryRecords.endOfEntries(index);
         if (isSampled) {
-            return RowSampler.keys(store, transaction.snapshots().view(), from, add);
+            return RowSampler.keys(store, transaction.snapshots().view(), from, to, add);
         }
         long count = 0;
-        try (var entries = transaction.scan(from, IndexKeys.endOfPrefix(from), false)) {
+        try (var entries = transaction.scan(from, to, false)) {
             for (; entries.next(); count++) {
                 Interrupts.check();
                 add.accept(entries.key());

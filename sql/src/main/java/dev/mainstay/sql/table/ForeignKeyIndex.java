@@ -38,7 +38,7 @@ record ForeignKeyIndex(IndexKeys keys, List<Integer> columns, int length) {
                                                                             part.column()))))
                                     .count();
             if (length == 0
-                    || !index.isValid()
+                    || !index.isValid() || (index.mayHaveStaleEntries() && index.hasExpressions())
                     || !hasAllChildren(layout.table(), index, columns, execution)) {
                 continue;
             }

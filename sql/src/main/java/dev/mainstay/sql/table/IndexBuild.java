@@ -16,6 +16,7 @@ final class IndexBuild implements AutoCloseable {
     private final Transaction transaction;
     private final ConstraintViolations violations;
     private final KeySorter sorter;
+    private final @Nullable EntryRecords records;
     private byte[] previous = {};
     private int previousLength = -1;
 
@@ -23,6 +24,8 @@ final class IndexBuild implements AutoCloseable {
         this.entries = entries;
         transaction = execution.transaction();
         violations = new ConstraintViolations(layout, execution);
+        var index = entries.keys().index();
+        records = index.hasRecords() ? new EntryRecords(index) : null;
         var setting = String.valueOf(execution.env().setting("maintenance_work_mem"));
         long share = Runtime.getRuntime().maxMemory() / 24;
         sorter =
@@ -30,10 +33,12 @@ final class IndexBuild implements AutoCloseable {
                         Math.min(StatementMemory.of(setting).work(), Math.min(share, 1 << 30)));
     }
 
-    /// Adds the entries of a row, unless a partial index leaves the row out.
-    void addEntry(byte[] rowKey, @Nullable Object[] row) {
-        for (var entry : entries.entries(rowKey, row)) {
-            sorter.add(entry.key(), entry.value());
+    /// Adds the entries of a row and its record, unless a partial index leaves the row out.
+    void addEntries(byte[] rowKey, @Nullable Object[] row, long revision) {
+        var made = entries.entries(rowKey, row);
+        made.forEach(entry -> sorter.add(entry.key(), entry.value()));
+        if (records != null) {
+            records.write(rowKey, made, revision, sorter::add);
         }
     }
 

@@ -46,7 +46,7 @@ final class IndexEntryBuilder {
     @SuppressWarnings("ReferenceEquality") // `now` began as a copy of `before`
     boolean hasSameInputs(@Nullable Object[] before, @Nullable Object[] now) {
         for (int i = 0; i < before.length; i++) {
-            if (before[i] != now[i] && reads(i)) {
+            if (before[i] != now[i] && reads(i) && !TableLayout.isSame(before[i], now[i])) {
                 return false;
             }
         }

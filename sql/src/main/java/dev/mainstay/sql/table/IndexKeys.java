@@ -9,6 +9,7 @@ import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.KeyDecoder;
 import dev.mainstay.sql.row.KeyEncoder;
+import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.nio.ByteBuffer;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An entry's value locates the row: either 1 and the row's key without its storage number, or 0
 /// and the length (four bytes) of the row's key at the end of the entry's key.
+///
+/// The [EntryRecords] of an index lie behind its entries, under the same storage number.
 public class IndexKeys {
 
     private static final int IN_KEY = 0;
@@ -161,7 +164,7 @@ public class IndexKeys {
         var distinct = new TreeSet<byte[]>(Arrays::compareUnsigned);
         tokens.tokens(values, distinct::add);
         var suffix = TableLayout.suffix(rowKey);
-        var value = new KeyBuilder().int1(IN_KEY).int4(suffix.length).toByteArray();
+        var value = value(suffix, false);
         var entries = new CheckedList<Entry>();
         var sink = new KeyBuilder();
         for (var token : distinct) {
@@ -179,12 +182,32 @@ public class IndexKeys {
     Entry entry(@Nullable Object[] values, byte[] rowKey) {
         var suffix = TableLayout.suffix(rowKey);
         var sink = prefix(new KeyBuilder(), values, values.length);
-        if (isUnique(values)) {
-            var value = new KeyBuilder().int1(IN_VALUE).raw(suffix).toByteArray();
-            return new Entry(checked(sink), value, true);
+        boolean isUnique = isUnique(values);
+        return new Entry(
+                checked(isUnique ? sink : sink.raw(suffix)), value(suffix, isUnique), isUnique);
+    }
+
+    /// Returns the value of a row's entries.
+    ///
+    /// @param suffix the row's key without its storage number
+    static byte[] value(byte[] suffix, boolean isUnique) {
+        var sink = new KeyBuilder();
+        return (isUnique ? sink.int1(IN_VALUE).raw(suffix) : sink.int1(IN_KEY).int4(suffix.length))
+                .toByteArray();
+    }
+
+    /// Returns whether the key of a btree's entry begins with a row's values, up to the first
+    /// expression.
+    ///
+    /// @param row returns the value at a position of the row
+    boolean hasPlainColumnsOf(byte[] key, IntFunction<@Nullable Object> row) {
+        var sink = TableLayout.begin(new KeyBuilder(), storage);
+        var parts = index.parts();
+        for (int i = 0; i < index.plainColumns() && parts.get(i).collator().isCurrent(); i++) {
+            column(sink, i, LargeValue.resolve(row.apply(parts.get(i).column() - 1)));
         }
-        var value = new KeyBuilder().int1(IN_KEY).int4(suffix.length).toByteArray();
-        return new Entry(checked(sink.raw(suffix)), value, false);
+        int length = sink.length();
+        return key.length >= length && Arrays.equals(key, 0, length, sink.toByteArray(), 0, length);
     }
 
     /// Returns a key that is to be stored or locked, or throws 54000 if it is too large.

@@ -8,7 +8,10 @@ import dev.mainstay.sql.plan.EntryColumns;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.service.TableActivity.Kind;
+import dev.mainstay.sql.spill.SpillMap;
+import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.KeyCursor;
+import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.statemachine.storage.ByteReader.Span;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,11 @@ final class IndexScan implements Rows {
     private final @Nullable Rows bitmapScan;
     private @Nullable RowBitmap bitmap;
 
+    private final boolean mayBeStale;
+
+    /// The keys of the rows so far, if several entries may name the same row.
+    private @Nullable SpillMap seen;
+
     private boolean hasBegun;
     private @Nullable KeyCursor entries;
 
@@ -56,6 +64,7 @@ final class IndexScan implements Rows {
         layout = source.layout();
         keys = layout.keys(plan.index().oid());
 
+        mayBeStale = keys.index().mayHaveStaleEntries();
         shape = new ScanProjection(source, plan.columns(), plan.filter());
         filter = plan.filter() == null ? null : Evaluators.compile(plan.filter(), execution);
         seeks = new IndexSeeks(plan, keys, execution);
@@ -125,7 +134,33 @@ final class IndexScan implements Rows {
         }
         var rowKey = IndexKeys.rowKey(layout.table().storage(), key, value, offset);
         var stored = isInBitmap(rowKey) ? source.get(rowKey) : null;
-        return stored == null ? null : filtered(shape.of(rowKey, stored));
+        return stored == null || (mayBeStale && !standsFor(key, rowKey, stored))
+                ? null
+                : filtered(shape.of(rowKey, stored));
+    }
+
+    /// Returns whether the scan takes a row at an entry that may be stale. The row must come once,
+    /// and in the order of the index's plain columns. The plan's filter rechecks all conditions.
+    /// Comparing the expressions too would lose the rows for which this session computes other
+    /// values than their writers did.
+    private boolean standsFor(byte[] key, byte[] rowKey, StoredRow row) {
+        var format = source.format();
+        if (!keys.hasPlainColumnsOf(
+                key,
+                column -> format.decode(rowKey, row.value(), row.offset(), column, source.chunks()))) {
+            return false;
+        }
+        if (!keys.index().hasExpressions()) {
+            return true;
+        }
+        if (seen == null) {
+            seen = new SpillMap(source.transaction().collectionLimit(), TempFile::ofSession);
+        }
+        boolean isNew = seen.findTag(rowKey, SpillMap.NEWEST) == SpillMap.NO_TAG;
+        if (isNew) {
+            seen.put(rowKey, 0, null);
+        }
+        return isNew;
     }
 
     private boolean isInBitmap(byte[] rowKey) {
@@ -172,6 +207,9 @@ final class IndexScan implements Rows {
 
     private Span span(byte[] prefix) {
         var range = seeks.range();
+        if (range == null && keys.index().hasRecords() && prefix.length == TableLayout.PREFIX_BYTES) {
+            return new Span(prefix, EntryRecords.endOfEntries(keys.index()));
+        }
         var begin =
                 range == null
                         ? prefix
@@ -199,6 +237,10 @@ final class IndexScan implements Rows {
         read = 0;
         if (bitmapScan != null) {
             bitmapScan.close();
+        }
+        if (seen != null) {
+            seen.close();
+            seen = null;
         }
         if (entries != null) {
             entries.close();

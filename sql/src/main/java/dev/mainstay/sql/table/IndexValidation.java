@@ -12,9 +12,6 @@ import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Corrects an index that was built from a snapshot while its table's writers went on, like
 /// PostgreSQL's `validate_index`. It begins when all writers maintain the index ([InvalidIndex]).
@@ -32,13 +30,16 @@ import java.util.Set;
 /// those of rows that differ between the snapshots, and those that writers have stored since the
 /// build. Both are found by sequential scans, and corrected in small transactions. The object spans
 /// these transactions, on one thread.
+///
+/// An index with [EntryRecords] is corrected row by row, by what the records list. Any other index
+/// is corrected entry by entry.
 public final class IndexValidation implements AutoCloseable {
 
     private static final int BATCH = Thresholds.of(500, 2);
 
     private static final int BATCH_BYTES = Thresholds.of(1 << 20, 200);
 
-    /// An entry that was wrong in the second snapshot.
+    /// An entry that was wrong in the second snapshot or, in an index with records, a row.
     ///
     /// @param value null if the entry is stale
     /// @param revision that of the stale entry, or that of the row whose entry is missing
@@ -54,6 +55,9 @@ public final class IndexValidation implements AutoCloseable {
 
     private @Nullable Scans scans;
     private long batchBytes;
+
+    /// The key whose lock has held up the repair of a record, or null.
+    private byte @Nullable [] awaited;
 
     /// How many repairs of the batch the running transaction has made.
     private int repaired;
@@ -108,7 +112,9 @@ public final class IndexValidation implements AutoCloseable {
             int count = Math.min(batch.size(), limit);
             limit = Math.ceilDiv(limit, 2);
             while (repaired < count
-                    && repair(batch.get(repaired), entries, context.transaction())) {
+                    && (index.hasRecords()
+                            ? repairRecord(batch.get(repaired), entries, context.transaction())
+                            : repair(batch.get(repaired), entries, context.transaction()))) {
                 repaired++;
             }
         }
@@ -122,6 +128,16 @@ public final class IndexValidation implements AutoCloseable {
         batch.subList(0, repaired).clear();
         batchBytes = batch.stream().mapToLong(repair -> repair.key.length).sum();
         return hadWork;
+    }
+
+    /// Returns false if the row must wait for the next transaction. That transaction begins by
+    /// waiting for the lock that was taken, while it holds no other.
+    private boolean repairRecord(Repair repair, InvalidIndex entries, Transaction transaction) {
+        if (awaited != null) {
+            transaction.writerLocks().lockNewest(awaited, LockWait.BLOCK);
+        }
+        awaited = entries.reconcileRecord(repair.row, repair.revision);
+        return awaited == null;
     }
 
     /// Returns false if the entry must wait for the next transaction.
@@ -158,11 +174,12 @@ public final class IndexValidation implements AutoCloseable {
         }
     }
 
-    /// The scans of the rows in both snapshots, and then of the entries in the second one.
+    /// The scans of the rows in both snapshots, and then of the entries or records in the second one.
     private final class Scans {
 
         private final ReadView now = transactions.store().open();
         private final int storage;
+        private final @Nullable EntryRecords records;
         private final ByteCursor oldRows;
         private final ByteCursor newRows;
         private final ByteCursor stored;
@@ -183,7 +200,10 @@ public final class IndexValidation implements AutoCloseable {
             storage = table.storage();
             oldRows = scan(built, storage);
             newRows = scan(now, storage);
-            stored = scan(now, index.storage());
+            records = index.hasRecords() ? new EntryRecords(index) : null;
+            var prefix = TableLayout.prefix(index.storage());
+            var from = records == null ? prefix : EntryRecords.endOfEntries(index);
+            stored = now.records(from, IndexKeys.endOfPrefix(prefix), false);
             commitRevision = revision(Objects.requireNonNull(now.record(descriptor)));
             hasOld = oldRows.next();
             hasNew = newRows.next();
@@ -208,7 +228,11 @@ public final class IndexValidation implements AutoCloseable {
             if (hasEntries) {
                 var record = stored.value();
                 if (revision(record) > builtRevision && revision(record) != commitRevision) {
-                    checkStored(stored.key(), record, entries);
+                    if (records == null) {
+                        checkStored(stored.key(), record, entries);
+                    } else if (EntryRecords.isFirstChunk(record, VersionRecords.SQL_HEADER)) {
+                        checkRecord(EntryRecords.rowKey(storage, stored.key()), records);
+                    }
                 }
             }
             return hasEntries;
@@ -221,6 +245,10 @@ public final class IndexValidation implements AutoCloseable {
                             : !hasNew ? -1 : Arrays.compareUnsigned(oldRows.key(), newRows.key());
             boolean isChanged =
                     order != 0 || revision(oldRows.value()) != revision(newRows.value());
+            if (isChanged && records != null) {
+                checkRecord(order < 0 ? oldRows.key() : newRows.key(), records);
+                isChanged = false;
+            }
             if (order <= 0) {
                 for (var old :
                         isChanged
@@ -239,6 +267,19 @@ public final class IndexValidation implements AutoCloseable {
                 }
                 progress.add(Progress.Counter.TUPLES_DONE, 1);
                 hasNew = newRows.next();
+            }
+        }
+
+        /// Queues the repair of a row, unless a writer has stored the row together with its record.
+        private void checkRecord(byte[] key, EntryRecords records) {
+            var row = now.record(key);
+            var record = now.record(records.key(key, 0));
+            boolean isRight =
+                    row == null
+                            ? record == null
+                            : record != null && revision(record) == revision(row);
+            if (!isRight) {
+                add(new Repair(key, null, false, key, row == null ? 0 : revision(row)));
             }
         }
 

@@ -4,8 +4,8 @@ import dev.mainstay.sql.txn.RowLockMode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Does for one index what [TableWriter] does itself for valid btrees. Each method is called after
-/// the row has been stored or deleted.
+/// Maintains one secondary index, or its exclusion constraint, for [TableWriter]. Each method is
+/// called after the row has been stored or deleted.
 interface IndexWriter {
 
     void insert(byte[] key, @Nullable Object[] row);

@@ -1,69 +1,52 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Maintains an index that is ready but not valid, while it is built or dropped concurrently. Such
 /// an index may lack entries, and may have stale ones that no row accounts for. Belongs to one
 /// statement's thread.
 ///
-/// Two rules let [IndexValidation] correct the index beside the writers:
+/// These rules let [IndexValidation] correct the index beside the writers:
 ///
-/// - A writer stores a row's non-unique entry with every version of the row.
+/// - A writer stores a row's non-unique entries, and its record, with every version of the row.
 /// - A row gains or loses a unique key only under the lock of that key. A unique entry counts only
 ///   if its row really has the key.
+/// - A record may describe an earlier version of its row, or a row that is gone. But it always lists
+///   the entries that name the row, and is replaced only under the lock of its own key.
 final class InvalidIndex implements IndexWriter {
-
-    /// The classes of errors that an index expression raises for a bad value.
-    private static final Set<String> DATA_ERROR_CLASSES = Set.of("22", "23", "2F", "P0");
 
     private final TableLayout layout;
     private final IndexEntryBuilder builder;
+    private final Relation.Index index;
+    private final StoredEntries stored;
     private final Transaction transaction;
     private final ConstraintViolations violations;
 
     InvalidIndex(TableLayout layout, IndexEntryBuilder builder, Execution execution) {
         this.layout = layout;
         this.builder = builder;
+        index = builder.keys().index();
         transaction = execution.transaction();
+        stored = new StoredEntries(layout, builder, transaction);
         violations = new ConstraintViolations(layout, execution);
     }
 
-    /// Returns the entries of a row in an index of any method.
     List<IndexKeys.Entry> entries(byte[] key, @Nullable Object[] row) {
         return builder.entries(key, row);
-    }
-
-    /// Returns whether an index expression has failed on a bad value.
-    static boolean isDataError(SqlException error) {
-        return DATA_ERROR_CLASSES.contains(error.code().substring(0, 2));
-    }
-
-    /// Returns the entry of a row in a btree, or null if a partial index leaves the row out.
-    private IndexKeys.@Nullable Entry entry(byte[] key, @Nullable Object[] row) {
-        return builder.covers(row) ? builder.keys().entry(builder.values(row), key) : null;
-    }
-
-    /// Like [#entry], but a row on which an index expression fails has none. Such a row may be why
-    /// the build has failed, and users must be able to correct it.
-    private IndexKeys.@Nullable Entry oldEntry(byte[] key, @Nullable Object[] row) {
-        try {
-            return entry(key, row);
-        } catch (SqlException e) {
-            if (isDataError(e)) {
-                return null;
-            }
-            throw e;
-        }
     }
 
     @Nullable Object[] decode(byte[] key, byte[] value, int offset, LargeValue.Chunks chunks) {
@@ -74,41 +57,57 @@ final class InvalidIndex implements IndexWriter {
 
     @Override
     public void insert(byte[] key, @Nullable Object[] row) {
-        var entry = entry(key, row);
-        if (entry != null) {
-            put(entry, key, row);
+        if (stored.listed(key).chunks() > 0) {
+            // An earlier row with this key was deleted by a writer that did not know the index.
+            delete(key, row);
         }
+        var entries = entries(key, row);
+        entries.forEach(entry -> put(entry, key, row));
+        stored.record(key, entries, 0);
     }
 
     @Override
     public void update(
             byte[] key, @Nullable Object[] before, byte[] newKey, @Nullable Object[] now) {
-        var old = oldEntry(key, before);
-        var entry = entry(newKey, now);
-        boolean isSame =
-                old != null
-                        && entry != null
-                        && Arrays.equals(old.key(), entry.key())
-                        && Arrays.equals(old.value(), entry.value());
-        if (old != null && !isSame) {
-            remove(old, key);
+        if (!Arrays.equals(key, newKey)) {
+            delete(key, before);
+            insert(newKey, now);
+            return;
         }
-        if (entry != null && !(isSame && entry.isUnique())) {
-            put(entry, newKey, now);
+        var entries = entries(key, now);
+        var kept = new HashSet<Key>();
+        entries.forEach(entry -> kept.add(Key.wrap(entry.key())));
+        boolean keepsKey = false;
+        for (var old : take(key, before)) {
+            if (kept.contains(Key.wrap(old.key()))) {
+                // A record may list a key that another row has taken over.
+                keepsKey = old.isUnique() && !index.hasRecords();
+            } else {
+                remove(old, key);
+            }
         }
+        if (!keepsKey) {
+            entries.forEach(entry -> put(entry, key, now));
+        }
+        stored.record(key, entries, 0);
     }
 
     @Override
     public void delete(byte[] key, @Nullable Object[] row) {
-        var entry = oldEntry(key, row);
-        if (entry != null) {
-            remove(entry, key);
+        take(key, row).forEach(entry -> remove(entry, key));
+    }
+
+    private List<IndexKeys.Entry> take(byte[] key, @Nullable Object[] row) {
+        if (index.hasRecords()) {
+            transaction.writerLocks().lockNewest(stored.recordKey(key), LockWait.BLOCK);
         }
+        return stored.take(key, row);
     }
 
     private void put(IndexKeys.Entry entry, byte[] key, @Nullable Object[] row) {
+        Interrupts.check();
         if (entry.isUnique() && findOrLock(entry.key(), key) != null) {
-            throw violations.duplicate(builder.keys().index(), builder.values(row));
+            throw violations.duplicate(index, builder.values(row));
         }
         transaction.put(entry.key(), entry.value());
     }
@@ -117,11 +116,15 @@ final class InvalidIndex implements IndexWriter {
         if (entry.isUnique()) {
             transaction.lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
             transaction.writerLocks().lockNewest(entry.key(), LockWait.BLOCK);
-            if (!Arrays.equals(key, named(entry.key()))) {
-                return;
-            }
         }
-        transaction.delete(entry.key());
+        deleteIfOwn(entry, key);
+    }
+
+    private void deleteIfOwn(IndexKeys.Entry entry, byte[] key) {
+        Interrupts.check();
+        if (!entry.isUnique() || Arrays.equals(key, stored.namedRow(entry.key()))) {
+            transaction.delete(entry.key());
+        }
     }
 
     @Override
@@ -138,7 +141,7 @@ final class InvalidIndex implements IndexWriter {
                 return clash;
             }
             transaction.lock(clash, lock, LockWait.BLOCK);
-            if (rowWith(clash, unique) != null) {
+            if (stored.rowWith(clash, unique) != null) {
                 return clash;
             }
             transaction.writerLocks().unlockForWriting(clash, null);
@@ -150,50 +153,30 @@ final class InvalidIndex implements IndexWriter {
     /// unique key and returns null.
     private byte @Nullable [] findOrLock(byte[] unique, byte @Nullable [] own) {
         while (true) {
-            var named = named(unique);
+            var named = stored.namedRow(unique);
             boolean isOther = named != null && !Arrays.equals(named, own);
             if (named != null && isOther) {
                 // The row's open writer may free the key, and needs the key's lock for that.
                 transaction.writerLocks().awaitOwnerOfKey(named, RowLockMode.EXISTENCE);
-                if (rowWith(named, unique) != null) {
+                if (stored.rowWith(named, unique) != null) {
                     return named;
                 }
             }
             transaction.writerLocks().lockNewest(unique, LockWait.BLOCK);
-            if (Arrays.equals(named, named(unique))
-                    && (named == null || !isOther || rowWith(named, unique) == null)) {
+            if (Arrays.equals(named, stored.namedRow(unique))
+                    && (named == null || !isOther || stored.rowWith(named, unique) == null)) {
                 return null;
             }
             transaction.releaseLock(unique);
         }
     }
 
-    /// Returns the key of the row that an entry points to, or null if there is no such entry.
-    private byte @Nullable [] named(byte[] entryKey) {
-        var entry = transaction.getNewest(entryKey);
-        return entry == null
-                ? null
-                : IndexKeys.rowKey(
-                        layout.table().storage(), entryKey, entry.value(), entry.offset());
-    }
-
-    /// Returns the newest version of a row if its entry has this key, else null.
-    private @Nullable Object @Nullable [] rowWith(byte[] key, byte[] entryKey) {
-        var stored = transaction.getNewest(key);
-        if (stored == null) {
-            return null;
-        }
-        @Nullable Object[] row = layout.decode(key, stored.value(), stored.offset(), transaction);
-        var entry = oldEntry(key, row);
-        return entry != null && Arrays.equals(entry.key(), entryKey) ? row : null;
-    }
-
     /// Makes a locked unique key point to the row that has it: the row that it names, or the
     /// candidate. Throws 23505 if both have it.
     void reconcile(byte[] unique, byte[] candidate) {
-        var named = named(unique);
-        @Nullable Object @Nullable [] row = rowWith(candidate, unique);
-        if (named != null && rowWith(named, unique) != null) {
+        var named = stored.namedRow(unique);
+        @Nullable Object @Nullable [] row = stored.rowWith(candidate, unique);
+        if (named != null && stored.rowWith(named, unique) != null) {
             if (row != null && !Arrays.equals(named, candidate)) {
                 throw violations.duplicateInBuild(builder.keys().index(), builder.values(row));
             }
@@ -202,5 +185,44 @@ final class InvalidIndex implements IndexWriter {
         } else if (named != null) {
             transaction.delete(unique);
         }
+    }
+
+    /// Replaces the record of a row, and the entries that it lists, unless a writer has done so
+    /// since the row had this revision. Waits for no lock, since that could draw a writer into a
+    /// deadlock. Returns the key whose lock was not free, or null if the row is done.
+    ///
+    /// @param revision 0 for a row that is gone
+    byte @Nullable [] reconcileRecord(byte[] key, long revision) {
+        if (!transaction.writerLocks().lockNewest(stored.recordKey(key), LockWait.NEVER)) {
+            return stored.recordKey(key);
+        }
+        var newest = transaction.getNewest(key);
+        var listed = stored.listed(key);
+        if ((newest == null ? 0 : newest.revision()) != revision
+                || (newest != null && listed.revision() == revision)) {
+            return null;
+        }
+        @Nullable Object @Nullable [] row =
+                newest == null
+                        ? null
+                        : layout.decode(key, newest.value(), newest.offset(), transaction);
+        var entries = row == null ? List.<IndexKeys.Entry>of() : entries(key, row);
+        for (var entry : Stream.concat(listed.entries().stream(), entries.stream()).toList()) {
+            if (entry.isUnique()
+                    && !transaction.writerLocks().lockNewest(entry.key(), LockWait.NEVER)) {
+                return entry.key();
+            }
+        }
+        stored.takeRecorded(key).forEach(entry -> deleteIfOwn(entry, key));
+        for (var entry : entries) {
+            var named = entry.isUnique() ? stored.namedRow(entry.key()) : null;
+            if (named != null && stored.rowWith(named, entry.key()) != null) {
+                throw violations.duplicateInBuild(
+                        index, builder.values(Objects.requireNonNull(row)));
+            }
+            transaction.put(entry.key(), entry.value());
+        }
+        stored.record(key, entries, revision);
+        return null;
     }
 }

@@ -130,13 +130,9 @@ public final class RowSampler {
         return sample.finish(table.oid(), now, rows);
     }
 
-    /// Passes a sample of the keys that begin with `prefix` to `add`, and returns the number of all
-    /// of them.
-    static long keys(ReplicatedStore store, ReadView view, byte[] prefix, Consumer<byte[]> add) {
-        return new RowSampler(store, view)
-                .sample(
-                        prefix,
-                        IndexKeys.endOfPrefix(prefix),
+    /// Passes a sample of the keys `from <= key < to` to `add`, and returns the number of all of them.
+    static long keys(ReplicatedStore store, ReadView view, byte[] from, byte[] to, Consumer<byte[]> add) {
+ return new RowSampler(store, view).sample(from, to,
                         WHOLE_ROWS_MAX,
                         PROBES,
                         (key, _) -> add.accept(key));

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -111,7 +112,7 @@ public final class StoredRewrite implements TableRewrite {
 
     /// Visits the newest version of every row. Each row gets a new array.
     private void forEach(Relation table, Execution execution, RowVisitor user) {
-        forEach(table, false, _ -> true, execution, user);
+        forEach(table, false, _ -> true, execution, (rows, row) -> user.take(rows.key(), row));
     }
 
     /// @param isOfSnapshot whether to visit the rows of the statement's snapshot instead
@@ -121,7 +122,7 @@ public final class StoredRewrite implements TableRewrite {
             boolean isOfSnapshot,
             IntPredicate isWanted,
             Execution execution,
-            RowVisitor user) {
+            BiConsumer<KeyCursor, @Nullable Object[]> user) {
         var progress = execution.env().session().progress();
         var layout = tables.layout(table, execution);
         int[] wanted = IntStream.range(0, layout.codec().columns()).filter(isWanted).toArray();
@@ -135,7 +136,7 @@ public final class StoredRewrite implements TableRewrite {
             while (rows.next()) {
                 progress.add(Progress.Counter.TUPLES_DONE, 1);
                 execution.checkCancelled();
-                user.take(rows.key(), layout.decode(rows, wanted, transaction));
+                user.accept(rows, layout.decode(rows, wanted, transaction));
             }
         }
     }
@@ -158,7 +159,7 @@ public final class StoredRewrite implements TableRewrite {
             boolean isOfSnapshot = !index.isValid();
             var entries = new IndexEntryBuilder(keys, rules, execution);
             try (var build = new IndexBuild(layout, entries, execution)) {
-                forEach(table, isOfSnapshot, entries::reads, execution, build::addEntry);
+                forEach(table, isOfSnapshot, entries::reads, execution, (rows, row) -> build.addEntries(rows.key(), row, rows.revision()));
                 build.finish((key, value) -> {
                     var rowKey = IndexKeys.rowKey(table.storage(), key, value, 0);
                     var row =
@@ -169,11 +170,11 @@ public final class StoredRewrite implements TableRewrite {
                     return layout.decode(rowKey, row.value(), row.offset(), transaction);
                 });
             }
-            if (index.isExclusion()) {
+            if (index.isExclusion() && index.isValid()) {
                 var check =
                         new ExclusionCheck(
                                 layout, entries, execution, tables.foreignKeys(execution));
-                forEach(table, false, entries::reads, execution, check::checkExisting);
+                forEach(table, false, entries::reads, execution, (rows, row) -> check.checkExisting(rows.key(), row));
             }
         }
     }

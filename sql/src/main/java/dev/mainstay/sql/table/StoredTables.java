@@ -81,7 +81,7 @@ public final class StoredTables implements TableAccess {
         return isCommitted(table.storage(), execution)
                 && (!(scan instanceof Plan.IndexScan by)
                         || by.index().holdsRows()
-                        || isCommitted(by.index().storage(), execution));
+                        || (isCommitted(by.index().storage(), execution) && !by.index().mayHaveStaleEntries()));
     }
 
     private static boolean isCommitted(int storage, Execution execution) {

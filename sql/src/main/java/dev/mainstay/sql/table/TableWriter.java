@@ -1,7 +1,6 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.TriggerEvent;
@@ -9,20 +8,18 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.service.TableActivity.Kind;
-import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Writes rows of one table with their index entries. It enforces NOT NULL, CHECK and unique
 /// constraints, and reports each row to [ForeignKeyChecks] and the triggers. Rows are arrays
@@ -34,15 +31,14 @@ final class TableWriter {
     final ConstraintViolations violations;
     private final LongSupplier rowNumbers;
     private final ForeignKeyChecks foreignKeys;
-    private final DeferrableKeys deferrable;
     private final LargeValueWriter largeValues;
 
     /// Null if the table has no triggers.
     final @Nullable TableTriggers triggers;
 
     private final @Nullable IndexEntryBuilder primary;
-    private final List<IndexEntryBuilder> entries = new ArrayList<>();
-    private final List<IndexWriter> others = new ArrayList<>(0);
+    private final @Nullable UniqueKeys primaryKeys;
+    private final List<IndexWriter> indexes = new ArrayList<>();
     private final Evaluator[] generated;
     private final int[] generatedColumns;
     private final List<Check> checks = new ArrayList<>();
@@ -67,26 +63,15 @@ final class TableWriter {
         transaction = execution.transaction();
         inserted = transaction.tables().insertedRows(layout.table().storage());
         violations = new ConstraintViolations(layout, execution);
-        deferrable = new DeferrableKeys(layout, execution, foreignKeys);
         largeValues = new LargeValueWriter(layout, execution, numbers);
         triggers = foreignKeys.triggers(layout);
         primary =
                 layout.primary() == null
                         ? null
                         : new IndexEntryBuilder(layout.primary(), rules, execution);
-        for (var keys : layout.secondary()) {
-            var builder = new IndexEntryBuilder(keys, rules, execution);
-            if (keys.tokens() != null) {
-                others.add(new TokenIndexWriter(builder, transaction));
-            } else if (keys.index().isValid() || keys.index().isDeferrable()) {
-                entries.add(builder);
-            } else {
-                others.add(new InvalidIndex(layout, builder, execution));
-            }
-            if (keys.index().isExclusion()) {
-                others.add(new ExclusionCheck(layout, builder, execution, foreignKeys));
-            }
-        }
+        primaryKeys =
+                primary == null ? null : new UniqueKeys(layout, primary, transaction, violations);
+        addIndexes(rules, execution);
         generated = new Evaluator[rules.generated().size()];
         generatedColumns = new int[generated.length];
         int count = 0;
@@ -95,6 +80,30 @@ final class TableWriter {
             generated[count++] = LargeValues.compile(column.getValue(), execution);
         }
         addChecks(rules.checks(), execution);
+    }
+
+    /// Puts the valid btrees first, so that a duplicate key is reported before an exclusion.
+    private void addIndexes(Plan.RowRules rules, Execution execution) {
+        var deferrable = new DeferrableKeys(layout, execution, foreignKeys);
+        int btrees = 0;
+        for (var keys : layout.secondary()) {
+            var index = keys.index();
+            var builder = new IndexEntryBuilder(keys, rules, execution);
+            // The copy that a concurrent REINDEX builds leaves the constraint to the original.
+            boolean isConstraint =
+                    (index.isDeferrable() || index.isExclusion())
+                            && DeferrableKeys.findConstraint(layout.table(), index) != null;
+            if (index.isValid() || (isConstraint && index.isUnique())) {
+                indexes.add(
+                        index.isBtree() ? btrees++ : indexes.size(),
+                        new ValidIndex(layout, builder, transaction, deferrable, violations));
+            } else {
+                indexes.add(new InvalidIndex(layout, builder, execution));
+            }
+            if (isConstraint && index.isExclusion()) {
+                indexes.add(new ExclusionCheck(layout, builder, execution, foreignKeys));
+            }
+        }
     }
 
     private void addChecks(Map<Integer, Expr> rules, Execution execution) {
@@ -188,7 +197,7 @@ final class TableWriter {
     /// Inserts a row that has passed [#complete].
     void insert(@Nullable Object[] row) {
         var key = storeNewRow(row);
-        for (var index : others) {
+        for (var index : indexes) {
             index.insert(key, row);
         }
 
@@ -226,15 +235,14 @@ final class TableWriter {
 
     /// Makes [#insert] skip the secondary indexes, which the caller builds afterwards.
     void skipIndexes() {
-        entries.clear();
-        others.clear();
+        indexes.clear();
     }
 
     private byte[] nextNumberedKey() {
         return TableLayout.numbered(layout.table().storage(), rowNumbers.getAsLong());
     }
 
-    /// Stores a new row and its index entries, and returns the row's key.
+    /// Stores a new row, and returns its key.
     private byte[] storeNewRow(@Nullable Object[] row) {
         byte[] key;
         if (primary == null) {
@@ -242,133 +250,29 @@ final class TableWriter {
         } else {
             @Nullable Object[] values = primary.values(row);
             key = primary.uniqueKey(sink, values);
-            lockUniqueKey(primary.keys(), values, key);
+            Objects.requireNonNull(primaryKeys).lock(values, key);
             transaction.moves().inserted(key);
         }
         transaction.put(key, largeValues.encodeNew(key, row));
-        for (var builder : entries) {
-            if (builder.covers(row)) {
-                add(builder, row, key);
-            }
-        }
         return key;
-    }
-
-    private void add(IndexEntryBuilder builder, @Nullable Object[] row, byte[] rowKey) {
-        @Nullable Object[] values = builder.values(row);
-        var entry = builder.keys().entry(values, rowKey);
-        lockUniqueKey(builder.keys(), values, entry);
-        transaction.put(entry.key(), entry.value());
-    }
-
-    private void lockUniqueKey(IndexKeys keys, @Nullable Object[] values, IndexKeys.Entry entry) {
-        if (entry.isUnique()) {
-            lockUniqueKey(keys, values, entry.key());
-        } else if (keys.index().isDeferrable()) {
-            deferrable.queueCheck(keys, values);
-        }
-    }
-
-    /// Locks a unique key for this transaction, or throws 23505 if a row has it.
-    private void lockUniqueKey(IndexKeys keys, @Nullable Object[] values, byte[] key) {
-        var owner = lockFreeKeyAsync(keys, values, key) ? null : findOrLockKey(keys, key, null);
-        if (owner != null) {
-            transaction.writerLocks().checkNotSeenFree(key, owner);
-            throw duplicateKey(keys, values);
-        }
-        transaction.readSet().expectAbsent(key);
-    }
-
-    private SqlException duplicateKey(IndexKeys keys, @Nullable Object[] values) {
-        return violations.duplicate(keys.index(), values);
-    }
-
-    /// Requests the lock of a free key without waiting for the reply. Returns false if the key is
-    /// taken or the lock cannot be requested that way.
-    private boolean lockFreeKeyAsync(IndexKeys keys, @Nullable Object[] values, byte[] key) {
-        return rowWithKey(keys, key) == null
-                && transaction.lockPipelined(
-                        key,
-                        RowLockMode.UPDATE,
-                        () -> {
-                            throw duplicateKey(keys, values);
-                        });
-    }
-
-    /// Returns the key of the row that has a unique key. If no row has it, locks the unique key for
-    /// an insert and returns null. Waits for an open transaction that has written the row, since
-    /// that transaction may free the key.
-    ///
-    /// @param lock the strength in which to lock the row for an update, or null
-    private byte @Nullable [] findOrLockKey(
-            IndexKeys keys, byte[] key, @Nullable RowLockMode lock) {
-        while (true) {
-            var owner = rowWithKey(keys, key);
-            if (owner == null) {
-                if (transaction.writerLocks().lockIfAbsent(key)) {
-                    return null;
-                }
-                continue;
-            }
-
-            // With a fixed snapshot the lock fails for a changed row, which may have left the key.
-            if (lock == null || transaction.isolation() != Isolation.READ_COMMITTED) {
-                transaction.writerLocks().awaitOwnerOfKey(owner, RowLockMode.EXISTENCE);
-                if (lock != null && !Arrays.equals(owner, rowWithKey(keys, key))) {
-                    continue;
-                }
-            }
-            if (lock != null) {
-                transaction.lock(owner, lock, LockWait.BLOCK);
-            }
-            if (Arrays.equals(owner, rowWithKey(keys, key))) {
-                return owner;
-            }
-            if (lock != null) {
-                transaction.writerLocks().unlockForWriting(owner, null);
-            }
-        }
-    }
-
-    private byte @Nullable [] rowWithKey(IndexKeys keys, byte[] key) {
-        var entry = transaction.getNewest(key);
-        if (entry == null || keys.index().isPrimary()) {
-            return entry == null ? null : key;
-        }
-        return IndexKeys.rowKey(layout.table().storage(), key, entry.value(), entry.offset());
     }
 
     /// Returns the key of a row that conflicts with a new row in one of the arbiter indexes. If
     /// there is none, locks the new row's keys for the insert and returns null.
     ///
-    /// @param indexes the arbiters' oids; empty for all unique indexes
+    /// @param arbiters the oids of the indexes; empty for all unique indexes
     /// @param lock the strength in which to lock the conflicting row for an update, or null
     byte @Nullable [] findConflict(
-            @Nullable Object[] row, List<Integer> indexes, @Nullable RowLockMode lock) {
-        if (primary != null && isArbiter(primary, indexes)) {
+            @Nullable Object[] row, List<Integer> arbiters, @Nullable RowLockMode lock) {
+        if (primary != null && isArbiter(primary, arbiters)) {
             var key = primary.uniqueKey(sink, primary.values(row));
-            var clash = findOrLockKey(primary.keys(), key, lock);
+            var clash = Objects.requireNonNull(primaryKeys).findOrLock(key, lock);
             if (clash != null) {
                 return clash;
             }
         }
-        for (var builder : entries) {
-            if (!isArbiter(builder, indexes) || !builder.covers(row)) {
-                continue;
-            }
-            if (builder.keys().index().isDeferrable()) {
-                throw violations.noArbiter(builder.keys().index());
-            }
-            @Nullable Object[] values = builder.values(row);
-            if (builder.keys().isUnique(values)) {
-                var clash = findOrLockKey(builder.keys(), builder.uniqueKey(sink, values), lock);
-                if (clash != null) {
-                    return clash;
-                }
-            }
-        }
-        for (var index : others) {
-            var clash = index.findConflict(row, indexes, lock);
+        for (var index : indexes) {
+            var clash = index.findConflict(row, arbiters, lock);
             if (clash != null) {
                 return clash;
             }
@@ -392,7 +296,7 @@ final class TableWriter {
             newKey = primary.uniqueKey(sink, values);
             if (!Arrays.equals(key, newKey)) {
                 transaction.lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
-                lockUniqueKey(primary.keys(), values, newKey);
+                Objects.requireNonNull(primaryKeys).lock(values, newKey);
                 transaction.delete(key);
                 transaction.moves().moved(key, newKey);
             } else {
@@ -401,12 +305,7 @@ final class TableWriter {
         }
         @Nullable Object[] stored = largeValues.keepUnchanged(before, now);
         transaction.put(newKey, largeValues.encode(newKey, stored));
-        for (var builder : entries) {
-            if (!Arrays.equals(key, newKey) || !builder.hasSameInputs(before, now)) {
-                replace(builder, key, before, newKey, now);
-            }
-        }
-        for (var index : others) {
+        for (var index : indexes) {
             index.update(key, before, newKey, now);
         }
 
@@ -420,43 +319,6 @@ final class TableWriter {
                 now,
                 () -> foreignKeys.updated(layout, before, now));
         largeValues.deleteUnused(before, stored);
-    }
-
-    private void replace(
-            IndexEntryBuilder builder,
-            byte[] key,
-            @Nullable Object[] before,
-            byte[] newKey,
-            @Nullable Object[] now) {
-        var old = builder.covers(before) ? builder.keys().entry(builder.values(before), key) : null;
-        if (!builder.covers(now)) {
-            if (old != null) {
-                lockForKeyRemoval(builder, old, key);
-                transaction.delete(old.key());
-            }
-            return;
-        }
-        @Nullable Object[] values = builder.values(now);
-        var entry = builder.keys().entry(values, newKey);
-        if (old != null && Arrays.equals(old.key(), entry.key())) {
-            if (!Arrays.equals(old.value(), entry.value())) {
-                transaction.put(entry.key(), entry.value());
-            }
-            return;
-        }
-        lockUniqueKey(builder.keys(), values, entry);
-        if (old != null) {
-            lockForKeyRemoval(builder, old, key);
-            transaction.delete(old.key());
-        }
-        transaction.put(entry.key(), entry.value());
-    }
-
-    /// Upgrades the lock of a row that gives up a unique key, so that checks of that key wait.
-    private void lockForKeyRemoval(IndexEntryBuilder builder, IndexKeys.Entry entry, byte[] row) {
-        if (entry.isUnique() || builder.keys().index().isDeferrable()) {
-            transaction.lock(row, RowLockMode.REMOVAL, LockWait.BLOCK);
-        }
     }
 
     /// Deletes a locked row and its index entries.
@@ -475,12 +337,7 @@ final class TableWriter {
         } else {
             transaction.moves().leftPartition(key);
         }
-        for (var builder : entries) {
-            if (builder.covers(row)) {
-                transaction.delete(builder.keys().entry(builder.values(row), key).key());
-            }
-        }
-        for (var index : others) {
+        for (var index : indexes) {
             index.delete(key, row);
         }
         queueEvents(

@@ -10,11 +10,12 @@
 ///   [LastWrite], [EntryProjection], [RowBitmap], [TidScan].
 /// - Scans beside DDL that is newer than the snapshot: [FixedSnapshotScans].
 /// - Parallel scans: [KeyRangeSplitter], [CommittedTables].
-/// - GIN, GiST, hash and BRIN: [TokenScan], [FoundRows], [TokenIndexWriter], [IndexWriter],
-///   [ExclusionCheck].
+/// - GIN, GiST, hash and BRIN: [TokenScan], [FoundRows], [ExclusionCheck].
 /// - Row locks: [LockedRows], [RowLock], [RecheckRun], [PrefetchedRows].
 /// - Writes: [ModifiedRows], [MergedRows], [ViewRows], [ConflictAction], and below them
 ///   [TableWriter].
+/// - Writes of index entries: [IndexWriter], [ValidIndex], [UniqueKeys], [StoredEntries],
+///   [EntryRecords].
 /// - Constraints: [ForeignKeyChecks], [ParentCheck], [ReferentialActions], [KeyConversion],
 ///   [DeferrableKeys], [ConstraintViolations], [ReplicaIdentityChecks], [CurrentTables].
 /// - The index for the children of a key: [ForeignKeyIndex]. The values that an action sets:

@@ -90,6 +90,9 @@ public enum Feature {
 
     /// Range and multirange types that a user defines, and their constructors.
     RANGE_TYPES(3, "a user-defined range type"),
+
+    /// An index with an expression or a predicate records the entries that it made for each row.
+    ENTRY_RECORDS(4, "an index that records its entries"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

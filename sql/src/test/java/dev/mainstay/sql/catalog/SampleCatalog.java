@@ -243,7 +243,7 @@ public final class SampleCatalog {
             indexes.add(
                     new Index(
                             next, index, next, parts, List.of(), unique, primary, true, where, true,
-                            true, "btree", Map.of(), false));
+                            true, "btree", Map.of(), false, List.of(), List.of(), false));
             return this;
         }
 

@@ -31,7 +31,7 @@ public final class TidLookup {
                     true,
                     "btree",
                     Map.of(),
-                    false);
+                    false, List.of(), List.of(), false);
 
     private TidLookup() {}
 

@@ -52,7 +52,7 @@ record IndexDefinition(
                         true,
                         "btree",
                         Map.of(),
-                        false);
+                        false, List.of(), List.of(), false);
         var definition = new IndexDefinition(catalog, texts, table, index, false);
         return definition.key(part) + definition.attributes(0);
     }
